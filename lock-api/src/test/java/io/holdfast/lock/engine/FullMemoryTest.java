@@ -2,6 +2,9 @@ package io.holdfast.lock.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.holdfast.lock.DistributedReadWriteLock;
+import io.holdfast.lock.Leader;
+import io.holdfast.lock.LeaderElection.Candidacy;
 import io.holdfast.lock.Lease;
 import io.holdfast.lock.LockClient;
 import io.holdfast.lock.LockException;
@@ -11,12 +14,14 @@ import io.holdfast.lock.spi.LockBackend;
 import io.holdfast.lock.spi.TimeSource;
 import io.holdfast.lock.testkit.ExpectedErrors;
 import io.holdfast.lock.testkit.MemoryBackend;
+import io.holdfast.lock.testkit.MemoryBackend.Fault;
 import io.holdfast.lock.testkit.VirtualRuntime;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.IntPredicate;
@@ -39,15 +44,24 @@ class FullMemoryTest {
 
     final VirtualRuntime virtual = new VirtualRuntime();
     final MemoryBackend.Store store = new MemoryBackend.Store(virtual);
+    final MemoryBackend othersBackend = new MemoryBackend(store);
     final LockClient other =
-        DefaultLockClient.create(new MemoryBackend(store), LockOptions.defaults(), virtual);
-    final LockClient client =
-        DefaultLockClient.create(new MemoryBackend(store), LockOptions.defaults(), this);
+        DefaultLockClient.create(othersBackend, LockOptions.defaults(), virtual);
+    final MemoryBackend backend = new MemoryBackend(store);
+    final LockClient client = DefaultLockClient.create(backend, LockOptions.defaults(), this);
 
     /** Lets time pass. Returns whether the use with this number has happened, and has thrown. */
     boolean fails(int use, Duration time) {
+      return fails(use, () -> virtual.advance(time));
+    }
+
+    boolean fails(int use, Runnable steps) {
       usesUntilFailure = use;
-      virtual.advance(time);
+      try {
+        steps.run();
+      } catch (OutOfMemoryError e) {
+        assertThat(e).hasMessage("injected"); // The caller has got it, and so does not wait.
+      }
       boolean hasFailed = usesUntilFailure < 0;
       usesUntilFailure = -1;
       virtual.advance(Duration.ofSeconds(1));
@@ -225,6 +239,110 @@ class FullMemoryTest {
           boolean hasFailed = run.fails(use, Duration.ofSeconds(12));
 
           assertThat(ended).as("after use %s", use).isCompleted();
+          return hasFailed;
+        });
+  }
+
+  @Test
+  void observer_stillSeesTheNextLeader() {
+    tryEveryUse(
+        use -> {
+          Run run = new Run();
+          run.othersBackend.notifies(false);
+          List<Optional<Leader>> seen = new ArrayList<>();
+          run.client.election("job").observe(seen::add);
+          Candidacy first = run.other.election("job").campaign(lease -> {});
+
+          boolean hasFailed = run.fails(use, Duration.ofSeconds(3));
+          first.resign();
+          run.virtual.advance(Duration.ofSeconds(3));
+
+          assertThat(seen)
+              .as("after use %s", use)
+              .map(Optional::isPresent)
+              .containsExactly(false, true, false);
+          return hasFailed;
+        });
+  }
+
+  @Test
+  void acquisitionThatThrows_leavesNoLockHeld() {
+    tryEveryUse(
+        use -> {
+          Run run = new Run();
+          Lease first =
+              run.virtual.granted(run.client.lock("job").acquireAsync().toCompletableFuture());
+
+          boolean hasFailed =
+              run.fails(
+                  use, () -> run.client.lock("job").acquireAsync().thenAccept(Lease::releaseAsync));
+          first.releaseAsync();
+          run.virtual.advance(Duration.ofSeconds(60));
+
+          assertThat(run.store.isHeld("job")).as("after use %s", use).isFalse();
+          return hasFailed;
+        });
+  }
+
+  @Test
+  void release_isStillRetried() {
+    tryEveryUse(
+        use -> {
+          Run run = new Run();
+          Lease lease =
+              run.virtual.granted(run.client.lock("job").acquireAsync().toCompletableFuture());
+          run.backend.inject(Fault.FAILS);
+          lease.releaseAsync();
+
+          boolean hasFailed = run.fails(use, Duration.ofSeconds(3));
+          run.backend.inject(Fault.NONE);
+          run.virtual.advance(Duration.ofSeconds(2));
+
+          assertThat(run.store.isHeld("job")).as("after use %s", use).isFalse();
+          return hasFailed;
+        });
+  }
+
+  @Test
+  void delayedRelease_stillEnds_andIsStillRetried() {
+    tryEveryUse(
+        use -> {
+          Run run = new Run();
+          Lease lease =
+              run.virtual.granted(run.client.lock("job").acquireAsync().toCompletableFuture());
+          run.backend.inject(Fault.FAILS);
+          List<CompletableFuture<?>> results = new ArrayList<>();
+
+          boolean hasFailed =
+              run.fails(
+                  use,
+                  () ->
+                      results.add(
+                          lease.releaseAfter(Duration.ofMinutes(10)).toCompletableFuture()));
+          run.backend.inject(Fault.NONE);
+          run.virtual.advance(Duration.ofSeconds(60));
+
+          assertThat(results).as("after use %s", use).allMatch(CompletableFuture::isDone);
+          assertThat(run.store.isHeld("job")).as("after use %s", use).isTrue();
+          return hasFailed;
+        });
+  }
+
+  @Test
+  void downgrade_stillEnds_andEndsTheWriteLease() {
+    tryEveryUse(
+        use -> {
+          Run run = new Run();
+          DistributedReadWriteLock lock = run.client.readWriteLock("job");
+          Lease write = run.virtual.granted(lock.writeLock().acquireAsync().toCompletableFuture());
+          List<CompletableFuture<?>> results = new ArrayList<>();
+
+          boolean hasFailed =
+              run.fails(use, () -> results.add(lock.downgradeAsync(write).toCompletableFuture()));
+
+          assertThat(results)
+              .as("after use %s", use)
+              .allMatch(result -> result.isDone() && !write.isHeld());
           return hasFailed;
         });
   }

@@ -9,6 +9,7 @@ import io.holdfast.lock.spi.Renewal;
 import io.holdfast.lock.spi.RenewalReply;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -32,8 +33,8 @@ final class DelayedRelease {
   private final long grantEndsBy;
   private final TimerQueue.Timer retryTimer;
   private final CompletableFuture<ReleaseResult> result = new CompletableFuture<>();
-  private final CompletableFuture<Void> ended = new CompletableFuture<>();
   private final AtomicInteger failures = new AtomicInteger();
+  private volatile Cleanup.@Nullable PendingRelease pending;
 
   DelayedRelease(Grant grant, Duration delay) {
     if (delay.compareTo(Duration.ZERO) <= 0 || delay.compareTo(LONGEST_DELAY) > 0) {
@@ -56,9 +57,7 @@ final class DelayedRelease {
   /** Takes the grant of the lease that has just ended. */
   void start(Actions after) {
     boolean isBeingRenewed = grant.schedule.isRequestInFlight();
-    Cleanup.PendingRelease pending = engine.cleanup.expectRelease();
-    CompletionStage<Void> lastAttempt = ended;
-    lastAttempt.thenRun(pending::end);
+    pending = engine.cleanup.expectRelease();
     grant.beginRelease(after);
     after.add(() -> setRemainingTime(isBeingRenewed));
     grant.lock.requestForNextWaiter(after); // Afterwards, so that its reply has the new time.
@@ -82,10 +81,13 @@ final class DelayedRelease {
   }
 
   private void send() {
+    engine.invoke(() -> engine.backend.renew(List.of(renewal()))).handle(this::onReply);
+  }
+
+  private Renewal renewal() {
     long left = Math.max(0, freeAt - engine.now());
     // Rounded up, because zero would not change the remaining time.
-    Renewal renewal = new Renewal(key, Duration.ofMillis(1 + left / 1_000_000));
-    engine.invoke(() -> engine.backend.renew(List.of(renewal))).handle(this::onReply);
+    return new Renewal(key, Duration.ofMillis(1 + left / 1_000_000));
   }
 
   private @Nullable Void onReply(
@@ -96,14 +98,26 @@ final class DelayedRelease {
       case GONE -> result.complete(ReleaseResult.EXPIRED);
       case FAILED -> {
         result.complete(ReleaseResult.UNCONFIRMED);
-        long retryAt = engine.now() + engine.backoff.retryDelay(failures.getAndIncrement());
-        if (retryAt - grantEndsBy < 0) {
-          engine.timers.schedule(retryTimer, retryAt);
+        if (retryLater()) {
           return null;
         }
       }
     }
-    ended.complete(null);
+    Objects.requireNonNull(pending).end();
     return null;
+  }
+
+  /** Schedules the next attempt. Returns false if the grant has expired by that time. */
+  private boolean retryLater() {
+    try {
+      long retryAt = engine.now() + engine.backoff.retryDelay(failures.getAndIncrement());
+      if (retryAt - grantEndsBy >= 0) {
+        return false;
+      }
+      engine.timers.schedule(retryTimer, retryAt);
+    } catch (VirtualMachineError e) {
+      engine.timers.retry(retryTimer);
+    }
+    return true;
   }
 }

@@ -68,9 +68,14 @@ public final class NamedLocks {
       LeaseKey key, LockOptions options, @Nullable Thread ownerThread, int callerId) {
     Acquisition waiter = new Acquisition(engine, key, options, ownerThread, callerId);
     boolean isStarted;
-    do {
-      isStarted = lock(key).start(waiter);
-    } while (!isStarted);
+    try {
+      do {
+        isStarted = lock(key).start(waiter);
+      } while (!isStarted);
+    } catch (RuntimeException | Error e) {
+      waiter.cancel(); // Otherwise it could get a lease that no caller releases.
+      throw e;
+    }
     return waiter;
   }
 

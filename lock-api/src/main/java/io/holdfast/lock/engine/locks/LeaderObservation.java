@@ -2,8 +2,8 @@ package io.holdfast.lock.engine.locks;
 
 import io.holdfast.lock.Leader;
 import io.holdfast.lock.LeaderElection;
-import io.holdfast.lock.engine.runtime.Callbacks;
 import io.holdfast.lock.engine.runtime.Engine;
+import io.holdfast.lock.engine.runtime.TimerQueue;
 import io.holdfast.lock.spi.LockKind.Family;
 import io.holdfast.lock.spi.SynchronizerBackend;
 import java.util.Optional;
@@ -20,10 +20,11 @@ final class LeaderObservation implements LeaderElection.Observation {
   private static final Logger LOG =
       LoggerFactory.getLogger("io.holdfast.lock.engine.LeaderObservation");
 
-  private final Callbacks callbacks;
+  private final Engine engine;
   private final String name;
   private final Consumer<Optional<Leader>> observer;
   private final Poller<Optional<Leader>> poller;
+  private final TimerQueue.Timer retryTimer;
   private final Queue<Optional<Leader>> changes = new ConcurrentLinkedQueue<>();
   private final AtomicInteger pendingNotifications = new AtomicInteger();
   private volatile boolean closed;
@@ -36,7 +37,8 @@ final class LeaderObservation implements LeaderElection.Observation {
       SynchronizerBackend backend,
       String name,
       Consumer<Optional<Leader>> observer) {
-    this.callbacks = engine.callbacks;
+    this.engine = engine;
+    this.retryTimer = engine.timers.newTimer(this::startNotifying);
     this.name = name;
     this.observer = observer;
     this.poller =
@@ -58,11 +60,19 @@ final class LeaderObservation implements LeaderElection.Observation {
     if (initialized && leader.equals(lastLeader)) {
       return;
     }
+    changes.add(leader); // First, so that the next reply adds it if this throws.
     initialized = true;
     lastLeader = leader;
-    changes.add(leader);
     if (pendingNotifications.getAndIncrement() == 0) {
-      callbacks.run(this::notifyObserver);
+      startNotifying();
+    }
+  }
+
+  private void startNotifying() {
+    try {
+      engine.callbacks.run(this::notifyObserver);
+    } catch (VirtualMachineError e) {
+      engine.timers.retry(retryTimer);
     }
   }
 

@@ -63,7 +63,8 @@ final class LeaseDowngrade {
     SynchronizerBackend backend = engine.requireSynchronizers("read-write locks");
     return engine
         .invokeWithTimeout(() -> backend.exchange(writeLease.managedLease().grant().key(), readKey))
-        .handle(this::onReply);
+        .handle(this::onReply)
+        .exceptionally(this::releaseBoth);
   }
 
   private Outcome onReply(@Nullable AcquireReply reply, @Nullable Throwable failure) {
@@ -80,6 +81,10 @@ final class LeaseDowngrade {
       writeLease.managedLease().grant().onLost(LossReason.GONE);
       return new Outcome.Cancelled();
     }
+    return releaseBoth(failure);
+  }
+
+  private Outcome releaseBoth(@Nullable Throwable failure) {
     engine.cleanup.release(readKey, true); // The request may still run, between the two releases.
     writeLease.releaseQuietly();
     return new Outcome.Unavailable(Engine.unwrap(failure));

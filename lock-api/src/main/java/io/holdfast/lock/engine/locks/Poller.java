@@ -66,7 +66,12 @@ final class Poller<T> {
 
   private void sendRequest() {
     pendingPolls.set(1);
-    engine.limiter.send(() -> engine.invoke(request)).whenComplete(this::onReply);
+    try {
+      engine.limiter.send(request).whenComplete(this::onReply);
+    } catch (VirtualMachineError e) {
+      pendingPolls.set(0);
+      engine.timers.retry(timer);
+    }
   }
 
   private void onReply(@Nullable T reply, @Nullable Throwable failure) {
@@ -89,7 +94,11 @@ final class Poller<T> {
       sendRequest();
       return;
     }
-    engine.timers.schedule(timer, engine.now() + engine.backoff.pollInterval());
+    try {
+      engine.timers.schedule(timer, engine.now() + engine.backoff.pollInterval());
+    } catch (VirtualMachineError e) {
+      engine.timers.retry(timer);
+    }
     if (stopped) {
       engine.timers.cancel(timer);
     }

@@ -6,7 +6,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.function.Consumer;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -66,17 +66,19 @@ public final class Callbacks {
       Function<T, R> result,
       CompletableFuture<R> future,
       Runnable onUnused) {
-    value.thenAccept(new Relay<>(result, future, onUnused));
+    value.handle(new Relay<>(result, future, onUnused));
   }
 
   /**
    * Allocated in advance, so that the caller gets a result that arrives while the memory is full.
    */
-  private final class Relay<T, R> extends TimerQueue.Timer implements Consumer<T>, Runnable {
+  private final class Relay<T, R> extends TimerQueue.Timer
+      implements BiFunction<@Nullable T, @Nullable Throwable, @Nullable Void>, Runnable {
     private final Function<T, R> result;
     private final CompletableFuture<R> future;
     private final Runnable onUnused;
     private volatile @Nullable T value;
+    private volatile @Nullable Throwable failure;
 
     Relay(Function<T, R> result, CompletableFuture<R> future, Runnable onUnused) {
       this.result = result;
@@ -85,9 +87,11 @@ public final class Callbacks {
     }
 
     @Override
-    public void accept(T arrived) {
+    public @Nullable Void apply(@Nullable T arrived, @Nullable Throwable thrown) {
       value = arrived;
+      failure = thrown;
       fire();
+      return null;
     }
 
     @Override
@@ -116,6 +120,9 @@ public final class Callbacks {
     }
 
     private boolean complete() {
+      if (failure != null) {
+        return future.completeExceptionally(Engine.unwrap(failure));
+      }
       try {
         return future.complete(result.apply(Objects.requireNonNull(value)));
       } catch (OutOfMemoryError e) {

@@ -259,7 +259,7 @@ public final class Cleanup {
     private final boolean isRepeated;
     private final long expiresAt;
     private final TimerQueue.Timer retryTimer;
-    private final PendingRelease pending = expectRelease();
+    private final PendingRelease pending;
     private Duration backoff = INITIAL_BACKOFF;
 
     ReleaseRetry(LeaseKey key, boolean isRepeated) {
@@ -267,19 +267,25 @@ public final class Cleanup {
       this.isRepeated = isRepeated;
       this.expiresAt = timers.nanoTime() + key.leaseTime().toNanos();
       this.retryTimer = timers.newTimer(this::next);
+      this.pending = expectRelease(); // Last, because nothing would end it if this throws.
     }
 
     void next() {
       CompletionStage<ReleaseReply> sent =
           batchOfThisThread() == null ? limiter.send(() -> releaseOnce(key)) : releaseOnce(key);
-      sent.whenComplete(
-          (reply, failure) -> {
-            if (failure == null) {
-              end();
-            } else {
-              retryLater(failure);
-            }
-          });
+      sent.whenComplete((reply, failure) -> onReply(failure));
+    }
+
+    private void onReply(@Nullable Throwable failure) {
+      try {
+        if (failure == null) {
+          end();
+        } else {
+          retryLater(failure);
+        }
+      } catch (VirtualMachineError e) {
+        timers.retry(retryTimer);
+      }
     }
 
     private void end() {

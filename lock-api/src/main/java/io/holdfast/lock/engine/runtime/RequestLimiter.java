@@ -130,13 +130,12 @@ public final class RequestLimiter {
     sendBacklog();
   }
 
-  /** Sends a request, now or when it is its turn. The supplier must not throw. */
+  /** Sends a request, now or when it is its turn. The stage fails if the supplier throws. */
   public <T> CompletionStage<T> send(Supplier<CompletionStage<T>> request) {
     CompletableFuture<T> result = new CompletableFuture<>();
     Consumer<Permit> send =
         permit ->
-            request
-                .get()
+            invoke(request)
                 .handle(
                     (reply, failure) -> {
                       boolean unused =
@@ -155,6 +154,15 @@ public final class RequestLimiter {
     return result;
   }
 
+  /** Sends a request now. Returns a failed stage if the supplier throws. */
+  static <T> CompletionStage<T> invoke(Supplier<CompletionStage<T>> request) {
+    try {
+      return request.get();
+    } catch (RuntimeException | Error e) {
+      return CompletableFuture.failedStage(e);
+    }
+  }
+
   public boolean hasBacklog() {
     return !backlog.isEmpty();
   }
@@ -166,7 +174,11 @@ public final class RequestLimiter {
 
   private void schedulePeriod() {
     if (isPeriodScheduled.compareAndSet(false, true)) {
-      timers.schedule(periodTimer, timers.nanoTime() + periodNanos);
+      try {
+        timers.schedule(periodTimer, timers.nanoTime() + periodNanos);
+      } catch (VirtualMachineError e) {
+        timers.retry(periodTimer);
+      }
     }
   }
 
