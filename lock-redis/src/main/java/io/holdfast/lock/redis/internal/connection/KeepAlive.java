@@ -5,6 +5,7 @@ import io.lettuce.core.RedisChannelHandler;
 import io.lettuce.core.RedisCommandExecutionException;
 import io.lettuce.core.api.StatefulRedisConnection;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
 
@@ -78,8 +79,9 @@ public final class KeepAlive {
             withoutReply.run();
           }
         });
-    connection
-        .ping()
+    // In a stage, so that a PING that throws counts as one without a reply.
+    CompletableFuture.completedStage(connection)
+        .thenCompose(Connection::ping)
         .whenComplete(
             (pong, failure) -> {
               // An error is a reply, too: the user may lack the permission.

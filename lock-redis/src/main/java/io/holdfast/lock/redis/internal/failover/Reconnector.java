@@ -216,8 +216,9 @@ public final class Reconnector<C extends Reconnector.Connection> {
     }
 
     CompletionStage<Void> end() {
-      connection
-          .end()
+      // In a stage, so that the connection is replaced even if closing it throws.
+      CompletableFuture.completedStage(connection)
+          .thenCompose(Connection::end)
           .whenComplete(
               (done, failure) -> {
                 if (failure != null) {

@@ -22,6 +22,7 @@ class KeepAliveTest implements KeepAlive.Connection {
   private boolean isClosed;
   private boolean isOpen = true;
   private int reports;
+  private boolean pingThrows;
 
   @Override
   public boolean isClosed() {
@@ -35,6 +36,9 @@ class KeepAliveTest implements KeepAlive.Connection {
 
   @Override
   public CompletionStage<?> ping() {
+    if (pingThrows) {
+      throw new OutOfMemoryError("injected");
+    }
     pings.add(new CompletableFuture<>());
     return pings.get(pings.size() - 1);
   }
@@ -62,6 +66,21 @@ class KeepAliveTest implements KeepAlive.Connection {
 
     time.advance(REPLY_TIMEOUT);
 
+    assertThat(reports).isZero();
+  }
+
+  @Test
+  void pingThatThrows_isRepeated_andLaterOnesFollow() {
+    pings.get(0).complete("PONG");
+    pingThrows = true;
+    time.advance(INTERVAL);
+    pingThrows = false;
+
+    time.advance(REPLY_TIMEOUT);
+    pings.get(1).complete("PONG");
+    time.advance(INTERVAL.minus(REPLY_TIMEOUT));
+
+    assertThat(pings).hasSize(3);
     assertThat(reports).isZero();
   }
 

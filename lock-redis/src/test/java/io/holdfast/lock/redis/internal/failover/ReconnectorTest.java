@@ -27,6 +27,7 @@ class ReconnectorTest {
   private static final class Link implements Reconnector.Connection {
     private boolean responsive;
     private boolean ended;
+    private boolean throwsAtEnd;
 
     @Override
     public boolean hasAnsweredSince(long nanoTime) {
@@ -35,6 +36,9 @@ class ReconnectorTest {
 
     @Override
     public CompletionStage<Void> end() {
+      if (throwsAtEnd) {
+        throw new OutOfMemoryError("injected");
+      }
       ended = true;
       return CompletableFuture.completedStage(null);
     }
@@ -96,6 +100,19 @@ class ReconnectorTest {
     attempts.get(0).complete(second);
     assertThat(reconnector.current()).isSameAs(second);
     assertThat(reconnector.disconnects()).isEqualTo(1);
+  }
+
+  @Test
+  void lostConnection_whoseCloseThrows_isReplaced() {
+    reconnector.start(first);
+    first.throwsAtEnd = true;
+
+    reconnector.replace(first, Reason.LOST);
+    Link second = new Link();
+    attempts.get(0).complete(second);
+
+    assertThat(reconnector.current()).isSameAs(second);
+    assertThat(reconnector.close().toCompletableFuture()).isCompleted();
   }
 
   @Test
