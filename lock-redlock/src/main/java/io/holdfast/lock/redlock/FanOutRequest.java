@@ -5,6 +5,7 @@ import io.holdfast.lock.spi.TimeSource;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -39,6 +40,9 @@ final class FanOutRequest<A> {
 
     /** Called when a node replied after its timeout. */
     default void onLateReply(QuorumNode node, A reply) {}
+
+    /** Returns the future of the caller. It fails if another method of this handler throws. */
+    CompletableFuture<?> result();
   }
 
   private final List<QuorumNode> nodes;
@@ -81,7 +85,11 @@ final class FanOutRequest<A> {
           // Not whenComplete, which wraps each failure in another exception.
           .handle(
               (reply, failure) -> {
-                fanOut.onNodeReply(index, reply, failure);
+                try {
+                  fanOut.onNodeReply(index, reply, failure);
+                } catch (RuntimeException | Error e) {
+                  handler.result().completeExceptionally(e);
+                }
                 return null;
               });
     }
@@ -101,6 +109,14 @@ final class FanOutRequest<A> {
   }
 
   private void onTimeout() {
+    try {
+      failUnresponsiveNodes();
+    } catch (RuntimeException | Error e) {
+      handler.result().completeExceptionally(e);
+    }
+  }
+
+  private void failUnresponsiveNodes() {
     List<QuorumNode> unresponsive = new ArrayList<>();
     for (int i = 0; i < nodes.size(); i++) {
       if (tryComplete(i)) {

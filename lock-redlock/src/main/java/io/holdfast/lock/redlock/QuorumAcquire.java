@@ -84,6 +84,11 @@ final class QuorumAcquire {
     }
 
     @Override
+    public CompletableFuture<?> result() {
+      return reply;
+    }
+
+    @Override
     public void onFailure(List<QuorumNode> nodes, BackendException why) {
       count(nodes, new Vote.Failed(String.valueOf(why.getMessage()), !why.isRetryable()));
     }
@@ -175,10 +180,14 @@ final class QuorumAcquire {
           .outcome()
           .whenComplete(
               (token, failure) -> {
-                if (token == null) {
-                  abort(null, toBackendException(failure));
-                } else {
-                  won(token);
+                try {
+                  if (token == null) {
+                    abort(null, toBackendException(failure));
+                  } else {
+                    won(token);
+                  }
+                } catch (RuntimeException | Error e) {
+                  reply.completeExceptionally(e);
                 }
               });
     }

@@ -135,6 +135,11 @@ final class QuorumRelease {
     }
 
     @Override
+    public CompletableFuture<?> result() {
+      return reply;
+    }
+
+    @Override
     public void onFailure(List<QuorumNode> nodes, BackendException why) {
       nodes.forEach(node -> context.listener().released(ReleaseOutcome.FAILED));
       count(() -> nodes.forEach(node -> failures.add(node.address() + ": " + why.getMessage())));

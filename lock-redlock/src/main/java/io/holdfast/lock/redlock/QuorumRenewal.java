@@ -100,6 +100,11 @@ final class QuorumRenewal {
     }
 
     @Override
+    public CompletableFuture<?> result() {
+      return replies;
+    }
+
+    @Override
     public void onFailure(List<QuorumNode> nodes, BackendException why) {
       count(nodes, null);
     }

@@ -69,7 +69,8 @@ final class Masters {
     return client(time);
   }
 
-  private Client client(ClientRuntime runtime) {
+  /** Creates a backend that is not connected yet, and whose requests use this runtime. */
+  Client client(ClientRuntime runtime) {
     String name = "client" + ++clients;
     List<SimulatedNode> links =
         servers.stream().map(server -> new SimulatedNode(time, server)).toList();
