@@ -19,6 +19,8 @@
     <module.name>io.holdfast.lock.spring</module.name>
     <signatures.internal>.*\.internal\..*</signatures.internal>
     <spring-integration.version>7.2.0</spring-integration.version>
+    <!-- A second JVM would load Spring once more. -->
+    <test.forks>1</test.forks>
   </properties>
 
   <dependencies>

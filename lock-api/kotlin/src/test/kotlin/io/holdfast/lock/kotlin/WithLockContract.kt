@@ -55,6 +55,7 @@ abstract class WithLockContract {
         RedisLocks.builder()
             .uri(uri)
             .requestTimeout(Duration.ofSeconds(20)) // A busy machine replies late.
+            .connectTimeout(Duration.ofMinutes(2))
             .defaultOptions(LockOptions.builder().waitTime(Duration.ofMinutes(1)).build())
             .connect()
 

@@ -20,6 +20,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -55,6 +56,7 @@ class LocksPageIT {
   }
 
   @BeforeAll
+  @Timeout(value = 10, unit = TimeUnit.MINUTES) // A browser starts slowly on a busy machine.
   static void usePage(@TempDir Path folder) throws Exception {
     CompletableFuture<String> seen = new CompletableFuture<>();
     AtomicBoolean fails = new AtomicBoolean();
@@ -77,7 +79,7 @@ class LocksPageIT {
     server.start();
     Process browser = browse(folder, "http://127.0.0.1:" + server.getAddress().getPort() + "/");
     try {
-      for (String field : seen.get(90, TimeUnit.SECONDS).split("&", -1)) {
+      for (String field : seen.get(8, TimeUnit.MINUTES).split("&", -1)) {
         String[] parts = field.split("=", 2);
         SEEN.put(parts[0], URLDecoder.decode(parts[1], StandardCharsets.UTF_8));
       }

@@ -25,7 +25,11 @@ class RegistryDistributedLockTest {
 
   private final InMemoryRedis redis = InMemoryRedis.start();
   private final LockClient client =
-      RedisLocks.builder().uri(redis.uri()).requestTimeout(Duration.ofSeconds(20)).connect();
+      RedisLocks.builder()
+          .uri(redis.uri())
+          .requestTimeout(Duration.ofSeconds(30))
+          .connectTimeout(Duration.ofMinutes(2))
+          .connect();
   private final HoldfastLockRegistry registry =
       new HoldfastLockRegistry(
           client, "", LockOptions.builder().fixedLease(Duration.ofSeconds(30)).build());
@@ -71,7 +75,7 @@ class RegistryDistributedLockTest {
     DistributedLock timed = (DistributedLock) new HoldfastLockRegistry(client).obtain("job");
     timed.lock(Duration.ofSeconds(3));
 
-    client.lock("job").tryAcquire(Duration.ofSeconds(20)).orElseThrow().release();
+    client.lock("job").tryAcquire(Duration.ofMinutes(1)).orElseThrow().release();
 
     assertThatThrownBy(timed::unlock).isInstanceOf(ConcurrentModificationException.class);
   }

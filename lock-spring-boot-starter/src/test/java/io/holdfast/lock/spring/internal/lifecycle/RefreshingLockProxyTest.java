@@ -6,6 +6,7 @@ import io.holdfast.lock.LockClient;
 import io.holdfast.lock.redis.RedisLocks;
 import io.holdfast.server.embedded.InMemoryRedis;
 import java.lang.reflect.Method;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -30,14 +31,22 @@ class RefreshingLockProxyTest {
   @Test
   void locks_areEqual_ifTheyHaveOneClientAndName() throws Throwable {
     try (InMemoryRedis redis = InMemoryRedis.start();
-        LockClient client = RedisLocks.connect(redis.uri());
-        LockClient other = RedisLocks.connect(redis.uri())) {
+        LockClient client = connect(redis);
+        LockClient other = connect(redis)) {
       assertThat(lock(client, "job"))
           .isEqualTo(lock(client, "job"))
           .hasSameHashCodeAs(lock(client, "job"))
           .isNotEqualTo(lock(client, "report"))
           .isNotEqualTo(lock(other, "job"));
     }
+  }
+
+  private static LockClient connect(InMemoryRedis redis) {
+    return RedisLocks.builder()
+        .uri(redis.uri())
+        .requestTimeout(Duration.ofSeconds(30))
+        .connectTimeout(Duration.ofMinutes(2))
+        .connect();
   }
 
   private static Object lock(LockClient client, String name) throws Throwable {

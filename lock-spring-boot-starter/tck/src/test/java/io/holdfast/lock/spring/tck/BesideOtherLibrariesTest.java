@@ -192,10 +192,7 @@ class BesideOtherLibrariesTest extends LockTck {
             .orElseThrow();
     return bare()
         .withConfiguration(AutoConfigurations.of(redis))
-        .withPropertyValues(
-            "spring.data.redis.host=127.0.0.1",
-            "spring.data.redis.port=" + port,
-            "holdfast.lock.redis.request-timeout=10s");
+        .withPropertyValues("spring.data.redis.host=127.0.0.1", "spring.data.redis.port=" + port);
   }
 
   @Test
@@ -239,7 +236,8 @@ class BesideOtherLibrariesTest extends LockTck {
             RedisLocks.builder()
                 .uri(cluster.uris().get(0))
                 .cluster()
-                .requestTimeout(Duration.ofSeconds(20))
+                .requestTimeout(Duration.ofSeconds(30))
+                .connectTimeout(Duration.ofMinutes(2))
                 .connect()) {
       assertJedisLocks(
           withRedisOfBoot(FreePort.next())

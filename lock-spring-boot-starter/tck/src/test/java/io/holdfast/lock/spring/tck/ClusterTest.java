@@ -31,7 +31,8 @@ class ClusterTest extends LockTck {
         RedisLocks.builder()
             .uri(cluster.uris().get(0))
             .cluster()
-            .requestTimeout(Duration.ofSeconds(20))
+            .requestTimeout(Duration.ofSeconds(30))
+            .connectTimeout(Duration.ofMinutes(2))
             .connect();
   }
 

@@ -47,7 +47,6 @@ class DashboardTest extends LockTck {
                   .withPropertyValues(
                       "holdfast.lock.redlock.nodes=%s,%s,%s"
                           .formatted(redis().uri(), b.uri(), c.uri()),
-                      "holdfast.lock.redlock.node-timeout=5s",
                       "holdfast.lock.redlock.delayed-restart=no-node")));
     }
     series = scraped.stream().filter(line -> !line.startsWith("#")).toList();

@@ -33,9 +33,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Supplier;
 import org.aopalliance.intercept.MethodInterceptor;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -203,11 +201,6 @@ class DistributedJobTest {
   @SpringBootConfiguration(proxyBeanMethods = false)
   static class Scheduling {}
 
-  @BeforeAll
-  static void bePatient() {
-    Awaitility.setDefaultTimeout(Duration.ofSeconds(40));
-  }
-
   @AfterEach
   void stop() {
     instances.forEach(ConfigurableApplicationContext::close);
@@ -222,10 +215,9 @@ class DistributedJobTest {
       List<Class<?>> beans, Duration skew, String... properties) {
     AnnotationConfigApplicationContext context = new AnnotationConfigApplicationContext();
     instances.add(context);
-    TestPropertyValues.of(
+    TestPropertyValues.of(LockTck.longTimeouts())
+        .and(
             "holdfast.lock.redis.uri=" + redis.uri(),
-            "holdfast.lock.redis.request-timeout=10s",
-            "holdfast.lock.redis.connect-timeout=1m",
             "holdfast.lock.owner=instance-" + instances.size(),
             "holdfast.lock.lease-time=12h") // Outlasts the jumps of the server's clock.
         .and(properties)

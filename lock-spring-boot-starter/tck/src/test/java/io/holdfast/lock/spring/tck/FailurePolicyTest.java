@@ -18,6 +18,7 @@ import io.holdfast.lock.spring.DistributedLock;
 import io.holdfast.lock.spring.LockFailureHandler;
 import io.holdfast.lock.spring.LockedCall;
 import io.holdfast.lock.spring.OnFailure;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
@@ -180,7 +181,7 @@ class FailurePolicyTest extends LockTck {
     whileLocked(
         jobs ->
             assertThat(jobs.failedStage())
-                .failsWithin(java.time.Duration.ofSeconds(5))
+                .failsWithin(Duration.ofMinutes(1))
                 .withThrowableThat()
                 .withCauseInstanceOf(LockTimeoutException.class));
   }

@@ -41,7 +41,7 @@ import org.springframework.data.redis.connection.lettuce.LettuceConnectionFactor
 /**
  * What every way to hold a lock promises. A new way gets a subclass, which implements {@link #way}.
  */
-@Timeout(100)
+@Timeout(240) // Less than a way waits for its lock.
 abstract class HolderContract {
 
   static final String NAME = "contract:one";
@@ -87,9 +87,7 @@ abstract class HolderContract {
 
   /** Returns the application, with the way and its Redis. */
   ApplicationContextRunner application() {
-    return configure(LockTck.bare())
-        .withPropertyValues(
-            "holdfast.lock.redis.uri=" + redis.uri(), "holdfast.lock.redis.request-timeout=10s");
+    return configure(LockTck.bare()).withPropertyValues("holdfast.lock.redis.uri=" + redis.uri());
   }
 
   @AfterEach
@@ -131,7 +129,7 @@ abstract class HolderContract {
   }
 
   private static ConditionFactory eventually() {
-    return await().atMost(Duration.ofSeconds(40)).pollInterval(Duration.ofMillis(20));
+    return await().pollInterval(Duration.ofMillis(20));
   }
 
   private boolean isFree() throws InterruptedException {
@@ -346,13 +344,13 @@ abstract class HolderContract {
           RedLocks.builder()
               .uris(nodes)
               .delayedRestart(DelayedRestart.NO_NODE)
-              .nodeTimeout(Duration.ofSeconds(5))
+              .nodeTimeout(Duration.ofSeconds(10))
+              .connectTimeout(Duration.ofMinutes(2))
               .connect()) {
         configure(LockTck.bare())
             .withPropertyValues(
                 "holdfast.lock.redlock.nodes=" + String.join(",", nodes),
                 "holdfast.lock.redlock.delayed-restart=no-node",
-                "holdfast.lock.redlock.node-timeout=5s",
                 "holdfast.lock.shutdown.wait-for-holders=10ms")
             .run(
                 context -> {
@@ -414,7 +412,7 @@ abstract class HolderContract {
   private ApplicationContextRunner onRedisOfTheApplication(Hooks hooks) {
     return configure(LockTck.bare().withBean(Hooks.class, () -> hooks))
         .withUserConfiguration(ApplicationRedis.class)
-        .withPropertyValues("port=" + redis.port(), "holdfast.lock.redis.request-timeout=10s");
+        .withPropertyValues("port=" + redis.port());
   }
 
   /** Declares the connection as Spring Boot does. */

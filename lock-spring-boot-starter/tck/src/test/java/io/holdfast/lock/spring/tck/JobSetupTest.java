@@ -71,7 +71,6 @@ class JobSetupTest extends LockTck {
 
   private static ApplicationContextRunner scheduling(ApplicationContextRunner application) {
     return application
-        .withPropertyValues("holdfast.lock.redis.request-timeout=10s")
         .withUserConfiguration(Scheduling.class)
         .withConfiguration(AutoConfigurations.of(TaskSchedulingAutoConfiguration.class));
   }
@@ -376,7 +375,8 @@ class JobSetupTest extends LockTck {
     try (InMemoryRedis stalling = InMemoryRedis.start()) {
       bare()
           .withBean(Nightly.class)
-          .withPropertyValues("holdfast.lock.redis.uri=" + stalling.uri())
+          .withPropertyValues(
+              "holdfast.lock.redis.uri=" + stalling.uri(), "holdfast.lock.redis.request-timeout=1s")
           .run(
               context -> {
                 LockAdmin admin = context.getBean(LockClient.class).admin();
@@ -428,9 +428,8 @@ class JobSetupTest extends LockTck {
   void locksForTests_runTheJob(Class<?> locks) {
     new ApplicationContextRunner()
         .withUserConfiguration(Scheduling.class, locks)
-        .withPropertyValues(
-            "holdfast.lock.embedded=" + (locks == InMemory.class),
-            "holdfast.lock.redis.request-timeout=10s")
+        .withPropertyValues(longTimeouts())
+        .withPropertyValues("holdfast.lock.embedded=" + (locks == InMemory.class))
         .withBean(EverySecond.class)
         .run(
             context ->

@@ -24,7 +24,6 @@ class LazyInitializationTest extends LockTck {
 
   private static ApplicationContextRunner lazy() {
     return bare()
-        .withPropertyValues("holdfast.lock.redis.request-timeout=10s")
         .withInitializer(
             context ->
                 context.addBeanFactoryPostProcessor(

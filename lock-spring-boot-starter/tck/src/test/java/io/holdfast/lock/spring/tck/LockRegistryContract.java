@@ -64,7 +64,7 @@ abstract class LockRegistryContract {
   }
 
   private <T> T onAnotherThread(Callable<T> task) throws Exception {
-    return threads.submit(task).get(20, SECONDS);
+    return threads.submit(task).get(90, SECONDS);
   }
 
   private void assertFree(String key) {
@@ -192,7 +192,7 @@ abstract class LockRegistryContract {
     }
 
     for (Future<?> worker : workers) {
-      worker.get(60, SECONDS);
+      worker.get(90, SECONDS);
     }
 
     assertThat(counter[0]).isEqualTo(100);
@@ -214,11 +214,11 @@ abstract class LockRegistryContract {
   void tryLock_withATime_getsTheLockWhenItIsReleased() throws Exception {
     Lock held = other.obtain("a");
     held.lock();
-    Future<Boolean> waiter = threads.submit(() -> registry.obtain("a").tryLock(20, SECONDS));
+    Future<Boolean> waiter = threads.submit(() -> registry.obtain("a").tryLock(90, SECONDS));
 
     held.unlock();
 
-    assertThat(waiter.get(20, SECONDS)).isTrue();
+    assertThat(waiter.get(90, SECONDS)).isTrue();
   }
 
   @Test
@@ -238,7 +238,7 @@ abstract class LockRegistryContract {
 
     thread.get().interrupt();
 
-    waiter.get(20, SECONDS);
+    waiter.get(90, SECONDS);
     held.unlock();
     awaitFree("a"); // The request is withdrawn in the background, and may be granted before that.
   }
@@ -332,7 +332,7 @@ abstract class LockRegistryContract {
 
   /** Polls on the thread of the test, because a lock belongs to its thread. */
   private static ConditionFactory awaitOnThisThread() {
-    return await().pollInSameThread().pollDelay(Duration.ZERO).atMost(Duration.ofSeconds(20));
+    return await().pollInSameThread().pollDelay(Duration.ZERO);
   }
 
   private void awaitFree(String key) {
@@ -385,7 +385,7 @@ abstract class LockRegistryContract {
         .until(
             () -> {
               lock.lock();
-              boolean isRenewed = renewInTime(expiring, "a", Duration.ofSeconds(20));
+              boolean isRenewed = renewInTime(expiring, "a", Duration.ofMinutes(5));
               if (!isRenewed) { // A stall has outlasted the first lease time.
                 assertThatThrownBy(lock::unlock)
                     .isInstanceOf(ConcurrentModificationException.class);

@@ -26,9 +26,13 @@ abstract class LockTck {
   private static InMemoryRedis redis;
   private static LockClient rival;
 
+  static {
+    // Also for the tests that only use static methods of this class.
+    Awaitility.setDefaultTimeout(Duration.ofSeconds(90));
+  }
+
   @BeforeAll
   static void startServer() {
-    Awaitility.setDefaultTimeout(Duration.ofSeconds(40)); // Spring is slow on a busy machine.
     redis = InMemoryRedis.start();
     rival = connect(redis.uri());
   }
@@ -39,12 +43,24 @@ abstract class LockTck {
     redis.close();
   }
 
+  /** Properties with which an application outlasts the stalls of a busy machine. */
+  static String[] longTimeouts() {
+    return new String[] {
+      "holdfast.lock.wait-time=1m",
+      "holdfast.lock.shutdown.wait-for-holders=1m",
+      "holdfast.lock.redis.request-timeout=30s",
+      "holdfast.lock.redis.connect-timeout=2m",
+      "holdfast.lock.redlock.node-timeout=10s",
+      "holdfast.lock.redlock.connect-timeout=2m"
+    };
+  }
+
   /** Connects a client that waits for a server on a busy machine. */
   static LockClient connect(String uri) {
     return RedisLocks.builder()
         .uri(uri)
-        .requestTimeout(Duration.ofSeconds(20))
-        .connectTimeout(Duration.ofMinutes(1))
+        .requestTimeout(Duration.ofSeconds(30))
+        .connectTimeout(Duration.ofMinutes(2))
         .connect();
   }
 
@@ -58,17 +74,13 @@ abstract class LockTck {
 
   /** Returns an application with locks on the server. */
   static ApplicationContextRunner application() {
-    return bare()
-        .withPropertyValues(
-            "holdfast.lock.redis.uri=" + redis.uri(),
-            // The server may be slow on a busy machine.
-            "holdfast.lock.redis.request-timeout=10s",
-            "holdfast.lock.redis.connect-timeout=1m");
+    return bare().withPropertyValues("holdfast.lock.redis.uri=" + redis.uri());
   }
 
-  /** Returns an application without any configuration of locks. */
+  /** Returns an application without an address of Redis. */
   static ApplicationContextRunner bare() {
     return new ApplicationContextRunner()
+        .withPropertyValues(longTimeouts())
         .withConfiguration(
             AutoConfigurations.of(
                 LockAutoConfiguration.class, LockAnnotationAutoConfiguration.class));
@@ -77,7 +89,7 @@ abstract class LockTck {
   /** Acquires the lock with another client. */
   static Lease holdElsewhere(String name) {
     try {
-      return rival.lock(name).acquire();
+      return rival.lock(name).tryAcquire(Duration.ofMinutes(1)).orElseThrow();
     } catch (InterruptedException e) {
       throw new AssertionError(e);
     }
@@ -109,9 +121,7 @@ abstract class LockTck {
               shutdown.run();
             },
             threads);
-    Awaitility.await()
-        .atMost(Duration.ofSeconds(40))
-        .until(() -> thread.join().getState() == Thread.State.TIMED_WAITING);
+    Awaitility.await().until(() -> thread.join().getState() == Thread.State.TIMED_WAITING);
     return done;
   }
 

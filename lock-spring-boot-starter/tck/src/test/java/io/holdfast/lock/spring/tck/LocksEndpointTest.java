@@ -63,9 +63,8 @@ class LocksEndpointTest extends LockTck {
   private static final String UNRESTRICTED = "management.endpoint.locks.access=UNRESTRICTED";
 
   /** The server may be slow on a busy machine. */
-  private static final String LONG_REQUEST_TIMEOUT = "holdfast.lock.redis.request-timeout=10s";
-
   private static ConfigurableApplicationContext readOnly;
+
   private static ConfigurableApplicationContext unrestricted;
 
   /**
@@ -108,8 +107,8 @@ class LocksEndpointTest extends LockTck {
 
   @BeforeAll
   static void startApplications() {
-    readOnly = start(LONG_REQUEST_TIMEOUT);
-    unrestricted = start(UNRESTRICTED, LONG_REQUEST_TIMEOUT);
+    readOnly = start();
+    unrestricted = start(UNRESTRICTED);
   }
 
   @AfterAll
@@ -121,12 +120,12 @@ class LocksEndpointTest extends LockTck {
   private static ConfigurableApplicationContext start(String... properties) {
     return new SpringApplicationBuilder(Application.class)
         .web(WebApplicationType.SERVLET)
+        .properties(longTimeouts())
         .properties(
             "server.port=0",
             "server.address=127.0.0.1",
             "spring.main.banner-mode=off",
             "spring.application.name=shop",
-            "holdfast.lock.wait-time=1m",
             "spring.autoconfigure.exclude=" + String.join(",", EXCLUDED),
             "holdfast.lock.redis.uri=" + redis().uri(),
             EXPOSED)
@@ -166,7 +165,7 @@ class LocksEndpointTest extends LockTck {
 
   /** Repeats a check, because a response omits a holder that takes more than 500 ms to reply. */
   private static void assertWithAllReplies(ThrowingRunnable check) {
-    Awaitility.await().pollDelay(Duration.ZERO).atMost(Duration.ofSeconds(20)).untilAsserted(check);
+    Awaitility.await().pollDelay(Duration.ZERO).untilAsserted(check);
   }
 
   private static Lease hold(ConfigurableApplicationContext in, String name) throws Exception {
@@ -421,7 +420,6 @@ class LocksEndpointTest extends LockTck {
     try (ConfigurableApplicationContext application =
             start(
                 UNRESTRICTED,
-                LONG_REQUEST_TIMEOUT,
                 "spring.jackson.property-naming-strategy=UPPER_SNAKE_CASE",
                 "spring.jackson.default-property-inclusion=non_empty");
         Lease lease = hold(application, "json:a")) {
@@ -560,9 +558,11 @@ class LocksEndpointTest extends LockTck {
   }
 
   @Test
+  @Tag("slow")
   void lock_withoutRedis_showsTheStateOfThisProcess() throws Exception {
-    // An application with the default request timeout, for which each call waits.
-    try (ConfigurableApplicationContext application = start(UNRESTRICTED)) {
+    // Each call waits for the request timeout.
+    try (ConfigurableApplicationContext application =
+        start(UNRESTRICTED, "holdfast.lock.redis.request-timeout=1s")) {
       redis().stop();
       try {
         Response response = call(application, "GET", "/endpoint:away");

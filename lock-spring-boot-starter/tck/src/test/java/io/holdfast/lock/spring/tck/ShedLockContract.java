@@ -91,7 +91,7 @@ abstract class ShedLockContract {
   }
 
   private void awaitFree() {
-    await().atMost(Duration.ofSeconds(20)).until(this::isFree);
+    await().until(this::isFree);
   }
 
   // ---- lock and unlock
@@ -152,7 +152,7 @@ abstract class ShedLockContract {
     }
 
     for (Future<?> worker : workers) {
-      worker.get(60, SECONDS);
+      worker.get(90, SECONDS);
     }
 
     threads.shutdown();
@@ -202,10 +202,7 @@ abstract class ShedLockContract {
   }
 
   private static ConditionFactory awaitOften() {
-    return await()
-        .pollInSameThread()
-        .pollInterval(Duration.ofMillis(5))
-        .atMost(Duration.ofSeconds(20));
+    return await().pollInSameThread().pollInterval(Duration.ofMillis(5));
   }
 
   @Test

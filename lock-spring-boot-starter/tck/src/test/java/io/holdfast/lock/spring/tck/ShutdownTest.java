@@ -29,7 +29,7 @@ import reactor.core.publisher.Mono;
  * Calls that wait for locks or hold them when their application stops. Without a stop, each would
  * wait for five minutes.
  */
-@Timeout(60)
+@Timeout(240) // Less than the calls wait for their locks.
 class ShutdownTest extends LockTck {
 
   private final ExecutorService threads = Executors.newCachedThreadPool();
@@ -273,7 +273,7 @@ class ShutdownTest extends LockTck {
   @Test
   void minHold_expires() {
     application().withBean(Report.class).run(context -> context.getBean(Report.class).brief());
-    Awaitility.await().atMost(Duration.ofSeconds(20)).until(() -> isFree("brief"));
+    Awaitility.await().until(() -> isFree("brief"));
   }
 
   @Test

@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
@@ -65,6 +66,7 @@ class SslBundleTest extends LockTck {
   }
 
   @Test
+  @Tag("slow")
   void untrustedCertificate_isRejected() throws Exception {
     Path other = TlsFront.newStore(Files.createDirectory(dir.resolve("other")));
     withBundle(other)

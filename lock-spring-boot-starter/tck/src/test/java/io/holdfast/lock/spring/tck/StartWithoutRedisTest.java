@@ -70,7 +70,7 @@ class StartWithoutRedisTest extends LockTck {
     CompletableFuture<Void> started =
         CompletableFuture.runAsync(
             () ->
-                withoutRedis("holdfast.lock.redis.connect-timeout=60s")
+                withoutRedis()
                     .run(context -> assertThat(context.getBean(Work.class).run()).isTrue()));
     Awaitility.await().until(StartWithoutRedisTest::isConnecting);
     try (InMemoryRedis late = InMemoryRedis.builder().port(port).start()) {

@@ -76,6 +76,7 @@ class StartupFailureTest extends LockTck {
     SpringApplicationBuilder builder =
         new SpringApplicationBuilder(application)
             .web(WebApplicationType.NONE)
+            .properties(longTimeouts())
             .properties("spring.main.banner-mode=off")
             .properties(properties);
     PrintStream console = System.out;

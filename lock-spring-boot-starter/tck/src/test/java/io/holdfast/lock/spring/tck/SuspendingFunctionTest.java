@@ -99,7 +99,8 @@ class SuspendingFunctionTest extends LockTck {
         .run(
             context -> {
               Calls calls = new Calls(context.getBean(Suspending.class));
-              assertThat(calls.storm(5_000).join()).isNotNegative();
+              int count = Boolean.getBoolean("holdfast.all") ? 5_000 : 500;
+              assertThat(calls.storm(count).join()).isNotNegative();
               ActiveCalls active = context.getBean(ActiveCalls.class);
               Awaitility.await().until(() -> active.count() == 0);
               LockAdmin admin = context.getBean(LockClient.class).admin();

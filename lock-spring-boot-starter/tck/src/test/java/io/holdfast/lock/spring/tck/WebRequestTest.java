@@ -187,6 +187,7 @@ class WebRequestTest extends LockTck {
   static void start() {
     application =
         new SpringApplicationBuilder(Application.class)
+            .properties(longTimeouts())
             .properties(
                 "spring.main.banner-mode=off",
                 "server.address=127.0.0.1",
@@ -196,8 +197,7 @@ class WebRequestTest extends LockTck {
                 // It needs more of Spring Security than is here.
                 "spring.autoconfigure.exclude=org.springframework.boot.autoconfigure"
                     + ".security.servlet.SecurityAutoConfiguration",
-                "holdfast.lock.redis.uri=" + redis().uri(),
-                "holdfast.lock.redis.request-timeout=10s")
+                "holdfast.lock.redis.uri=" + redis().uri())
             .run();
   }
 

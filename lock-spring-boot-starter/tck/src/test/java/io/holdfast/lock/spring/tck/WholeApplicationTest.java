@@ -71,6 +71,7 @@ class WholeApplicationTest extends LockTck {
     application =
         new SpringApplicationBuilder(Application.class)
             .web(WebApplicationType.NONE)
+            .properties(longTimeouts())
             .properties(
                 "spring.main.banner-mode=off",
                 "spring.data.redis.host=127.0.0.1",

@@ -335,7 +335,8 @@ abstract class FencedTransactionContract {
         LockClient other =
             RedisLocks.builder()
                 .uri(redis.uri())
-                .requestTimeout(Duration.ofSeconds(10))
+                .requestTimeout(Duration.ofSeconds(30))
+                .connectTimeout(Duration.ofMinutes(2))
                 .connect()) {
       DataSource theirs = pool(ledger.getJdbcUrl());
 

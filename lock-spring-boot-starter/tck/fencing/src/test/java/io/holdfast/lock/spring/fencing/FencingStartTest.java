@@ -116,7 +116,12 @@ class FencingStartTest {
   private static ApplicationContextRunner application(Class<?>... beans) {
     ApplicationContextRunner application =
         new ApplicationContextRunner()
-            .withPropertyValues("holdfast.lock.embedded=true")
+            .withPropertyValues(
+                "holdfast.lock.embedded=true",
+                "holdfast.lock.redis.request-timeout=30s",
+                "holdfast.lock.redis.connect-timeout=2m",
+                "holdfast.lock.redlock.node-timeout=10s",
+                "holdfast.lock.redlock.connect-timeout=2m")
             .withConfiguration(
                 AutoConfigurations.of(
                     LockAutoConfiguration.class,

@@ -20,6 +20,7 @@ import java.util.Map;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
 import org.postgresql.PGConnection;
@@ -45,6 +46,7 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
 @EnabledIf(
     value = "io.holdfast.lock.fencing.PostgresCluster#isAvailable",
     disabledReason = "PostgreSQL is not installed")
+@Tag("slow")
 class PostgresFencedTransactionIT extends FencedTransactionContract {
 
   private static final PostgresCluster SERVER = PostgresCluster.start();

@@ -10,6 +10,7 @@ import jakarta.persistence.Id;
 import jakarta.persistence.LockModeType;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -37,8 +38,14 @@ import org.springframework.web.context.WebApplicationContext;
  */
 @SpringBootTest(
     classes = OutdatedEntityTest.Application.class,
-    properties = {"holdfast.lock.embedded=true", "spring.main.banner-mode=off"})
+    properties = {
+      "holdfast.lock.embedded=true",
+      "holdfast.lock.redis.request-timeout=30s",
+      "holdfast.lock.redis.connect-timeout=2m",
+      "spring.main.banner-mode=off"
+    })
 @ExtendWith(OutputCaptureExtension.class)
+@Tag("slow")
 class OutdatedEntityTest {
 
   private static final String WARNING = "so a locked method can get entities that the web request";
@@ -159,7 +166,11 @@ class OutdatedEntityTest {
   @Test
   void openInView_switchedOff_sellsOnce() {
     new WebApplicationContextRunner()
-        .withPropertyValues("holdfast.lock.embedded=true", "spring.jpa.open-in-view=false")
+        .withPropertyValues(
+            "holdfast.lock.embedded=true",
+            "holdfast.lock.redis.request-timeout=30s",
+            "holdfast.lock.redis.connect-timeout=2m",
+            "spring.jpa.open-in-view=false")
         .withUserConfiguration(Application.class)
         .run(
             context -> {
