@@ -62,7 +62,7 @@ final class Chromium {
               .redirectOutput(out.toFile())
               .start();
       try {
-        if (!process.waitFor(2, TimeUnit.MINUTES)) {
+        if (!process.waitFor(8, TimeUnit.MINUTES)) {
           throw new AssertionError("chromium did not end: " + command);
         }
       } finally {

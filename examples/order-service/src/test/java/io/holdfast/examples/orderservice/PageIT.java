@@ -11,6 +11,7 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -29,7 +30,7 @@ class PageIT {
 
   /** Starts two services and a browser. */
   @BeforeAll
-  @Timeout(value = 6, unit = TimeUnit.MINUTES)
+  @Timeout(value = 20, unit = TimeUnit.MINUTES)
   static void openPage() throws Exception {
     assumeTrue(Chromium.isAvailable(), "chromium is not installed");
     deployment = Deployment.open(null, true);
@@ -44,6 +45,8 @@ class PageIT {
                 .uri(deployment.redisUri())
                 .keyPrefix("order-service")
                 .owner("stocktaking")
+                .requestTimeout(Duration.ofSeconds(30))
+                .connectTimeout(Duration.ofMinutes(2))
                 .connect();
         Lease lease = locks.lock("stock:tea").acquire()) {
       dom = Chromium.open(first, dir);

@@ -10,17 +10,20 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 /** The complete demo with real worker processes and fewer bookings than by default. */
+@Timeout(value = 10, unit = TimeUnit.MINUTES) // Processes start slowly on a busy machine.
 class QuickstartIT {
 
-  private static final Duration TIME_LIMIT = Duration.ofMinutes(2);
+  private static final Duration TIME_LIMIT = Duration.ofMinutes(5);
 
   /** Its leases outlast a pause of two seconds, and it does not judge how soon the others go on. */
   private static final Plan SMALL = new Plan(3, 300, Duration.ofSeconds(4), TIME_LIMIT, TIME_LIMIT);

@@ -2,15 +2,40 @@ package io.holdfast.examples.redlock;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.holdfast.lock.redis.RedisLocks;
+import io.holdfast.server.embedded.InMemoryRedis;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
+@Timeout(value = 10, unit = TimeUnit.MINUTES) // The demo is slow on a busy machine.
 class RedLockExampleIT {
 
   private final ByteArrayOutputStream out = new ByteArrayOutputStream();
   private final ByteArrayOutputStream err = new ByteArrayOutputStream();
+
+  /**
+   * Loads the client's classes, for which the example's connect timeout is too short on a busy
+   * machine.
+   */
+  @BeforeAll
+  static void warmUp() {
+    try (InMemoryRedis redis = InMemoryRedis.start()) {
+      RedisLocks.builder()
+          .uri(redis.uri())
+          .requestTimeout(Duration.ofSeconds(30))
+          .connectTimeout(Duration.ofMinutes(2))
+          .connect()
+          .close();
+    }
+  }
 
   private int run(String... args) {
     return new Main(
@@ -28,6 +53,31 @@ class RedLockExampleIT {
   }
 
   @Test
+  void demo_withOneFailingMasterOfThree_keepsTheLockExclusive() throws InterruptedException {
+    OverlapDetector detector = new OverlapDetector();
+    // On a busy machine, a whole run may pass without replies that arrive in time.
+    while (detector.grants() == 0) {
+      runWithOneFault(detector);
+    }
+
+    assertThat(detector.overlaps()).isZero();
+    assertThat(detector.nonIncreasingTokens()).isZero();
+    assertThat(errors()).contains("of 3 vote");
+  }
+
+  private void runWithOneFault(OverlapDetector detector) throws InterruptedException {
+    StatusLine status = new StatusLine(new PrintStream(err, true, StandardCharsets.UTF_8), false);
+    try (Master failing = new EmbeddedMaster();
+        Master second = new EmbeddedMaster();
+        Master third = new EmbeddedMaster();
+        Workers workers =
+            new Workers(2, List.of(failing.uri(), second.uri(), third.uri()), detector)) {
+      assertThat(new Demo(List.of(failing), workers, detector, status).run()).hasSize(1);
+    }
+  }
+
+  @Test
+  @Tag("slow")
   void run_onEmbeddedMasters_succeeds() {
     int status = run("--workers", "3");
 
@@ -52,6 +102,7 @@ class RedLockExampleIT {
   }
 
   @Test
+  @Tag("slow")
   void run_withoutReachableMasters_fails() {
     assertThat(
             run(

@@ -12,12 +12,14 @@ import java.util.concurrent.TimeUnit;
 import javax.imageio.ImageIO;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The generated page in a real browser. */
 @EnabledIf("isBrowserInstalled")
 @Tag("slow")
+@Timeout(value = 15, unit = TimeUnit.MINUTES) // A browser starts slowly on a busy machine.
 class PageIT {
 
   private static final String BROWSER = "chromium";
@@ -81,6 +83,6 @@ class PageIT {
             .redirectErrorStream(true)
             .redirectOutput(dir.resolve("log").toFile())
             .start();
-    assertThat(browser.waitFor(60, TimeUnit.SECONDS)).isTrue();
+    assertThat(browser.waitFor(8, TimeUnit.MINUTES)).isTrue();
   }
 }

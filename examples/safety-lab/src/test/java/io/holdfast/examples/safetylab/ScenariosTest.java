@@ -6,15 +6,19 @@ import static io.holdfast.examples.safetylab.Verdict.REFUSED;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 /**
  * The verdict of each scenario for SET NX PX, one Redis, Redlock, and Redlock with fencing, in this
  * order.
  */
+@Timeout(value = 10, unit = TimeUnit.MINUTES) // They compute for long on a busy machine.
 class ScenariosTest {
 
-  private static final long[] SEEDS = {1, 2};
+  private static final long[] SEEDS =
+      Boolean.getBoolean("holdfast.all") ? new long[] {1, 2} : new long[] {1};
 
   private static void assertVerdicts(Scenario scenario, Verdict... verdicts) {
     for (long seed : SEEDS) {

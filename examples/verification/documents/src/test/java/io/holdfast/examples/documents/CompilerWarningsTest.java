@@ -7,12 +7,15 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Compiles code of users with Error Prone, which knows the annotations of the lock API. */
 @Tag("slow")
+@Timeout(value = 10, unit = TimeUnit.MINUTES) // A compiler starts slowly on a busy machine.
 class CompilerWarningsTest {
 
   /** Where the build has copied Error Prone. */

@@ -47,7 +47,12 @@ class HazelcastMigrationIT {
     join.getAutoDetectionConfig().setEnabled(false);
     join.getMulticastConfig().setEnabled(false);
     hazelcast = Hazelcast.newHazelcastInstance(config);
-    locks = RedisLocks.builder().uri(redis.uri()).requestTimeout(Duration.ofSeconds(20)).connect();
+    locks =
+        RedisLocks.builder()
+            .uri(redis.uri())
+            .requestTimeout(Duration.ofSeconds(30))
+            .connectTimeout(Duration.ofMinutes(2))
+            .connect();
   }
 
   @AfterAll

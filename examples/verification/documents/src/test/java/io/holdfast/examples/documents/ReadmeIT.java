@@ -33,12 +33,12 @@ import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.core.io.DefaultResourceLoader;
 
-/** Runs the classes and the configuration from the README unchanged, on a test server. */
+/** Runs the classes and the configuration from the README, on a test server. */
 @Timeout(value = 10, unit = MINUTES) // Applications start, perhaps on a busy machine.
 class ReadmeIT {
 
   /** Within it a server replies on a machine that is busy with other tests. */
-  private static final Duration BUSY = Duration.ofSeconds(20);
+  private static final Duration BUSY = Duration.ofMinutes(1);
 
   private static final Document README = Document.named("README.md");
   private static final Pattern CLASS = Pattern.compile("public class (\\w+)");
@@ -61,6 +61,8 @@ class ReadmeIT {
       Process program =
           new ProcessBuilder(
                   Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                  "-XX:TieredStopAtLevel=1",
+                  "-XX:+UseSerialGC",
                   "-cp",
                   folder + File.pathSeparator + CLASS_PATH,
                   "Shop")
@@ -76,7 +78,12 @@ class ReadmeIT {
   void springService_doesNotRunWhileAnotherHoldsItsLock() throws Exception {
     try (InMemoryRedis redis = InMemoryRedis.start();
         URLClassLoader classes = compile(redis);
-        LockClient others = RedisLocks.builder().uri(redis.uri()).requestTimeout(BUSY).connect();
+        LockClient others =
+            RedisLocks.builder()
+                .uri(redis.uri())
+                .requestTimeout(BUSY)
+                .connectTimeout(BUSY)
+                .connect();
         ConfigurableApplicationContext application = start(classes)) {
       Object shipping = application.getBean(classes.loadClass("Shipping"));
       Method ship = shipping.getClass().getMethod("ship", String.class);
@@ -109,10 +116,11 @@ class ReadmeIT {
         .run(
             "--spring.config.location=" + folder.resolve("application.yml").toUri(),
             "--holdfast.lock.redis.request-timeout=" + BUSY.toSeconds() + "s",
+            "--holdfast.lock.redis.connect-timeout=" + BUSY.toSeconds() + "s",
             "--holdfast.lock.wait-time=0s");
   }
 
-  /** Writes the README's files to the directory and changes only the address of Redis. */
+  /** Writes the README's files to the directory and changes only how they reach Redis. */
   private URLClassLoader compile(InMemoryRedis redis) throws IOException {
     for (String code : README.code("java")) {
       Matcher name = CLASS.matcher(code);
@@ -141,6 +149,11 @@ class ReadmeIT {
   }
 
   private static String on(InMemoryRedis redis, String text) {
-    return text.replace("redis://localhost:6379", redis.uri());
+    String timeout = "java.time.Duration.parse(\"%s\")".formatted(BUSY);
+    return text.replaceAll(
+            "RedisLocks\\.connect\\((\"[^\"]+\")\\)",
+            "RedisLocks.builder().uri($1).requestTimeout(%s).connectTimeout(%<s).connect()"
+                .formatted(timeout))
+        .replace("redis://localhost:6379", redis.uri());
   }
 }

@@ -29,7 +29,7 @@ import org.redisson.config.Config;
 class RedissonMigrationIT {
 
   /** Within it a server replies on a machine that is busy with other tests. */
-  private static final Duration BUSY = Duration.ofSeconds(20);
+  private static final Duration BUSY = Duration.ofMinutes(1);
 
   private static final OtherThread OTHER = new OtherThread();
   private static InMemoryRedis redis;
@@ -40,10 +40,16 @@ class RedissonMigrationIT {
   static void open() {
     redis = InMemoryRedis.start();
     Config config = new Config();
-    config.useSingleServer().setAddress(redis.uri());
+    config
+        .useSingleServer()
+        .setAddress(redis.uri())
+        .setTimeout((int) BUSY.toMillis())
+        .setConnectTimeout((int) BUSY.toMillis())
+        .setConnectionMinimumIdleSize(1);
     config.setLockWatchdogTimeout(30_000);
     redisson = Redisson.create(config);
-    locks = RedisLocks.builder().uri(redis.uri()).requestTimeout(BUSY).connect();
+    locks =
+        RedisLocks.builder().uri(redis.uri()).requestTimeout(BUSY).connectTimeout(BUSY).connect();
   }
 
   @AfterAll

@@ -117,13 +117,19 @@ class ShedLockMigrationIT {
 
   /** Connects a client that waits for a server on a busy machine. */
   private static LockClient connect(InMemoryRedis redis) {
-    return RedisLocks.builder().uri(redis.uri()).requestTimeout(Duration.ofSeconds(20)).connect();
+    return RedisLocks.builder()
+        .uri(redis.uri())
+        .requestTimeout(Duration.ofSeconds(30))
+        .connectTimeout(Duration.ofMinutes(2))
+        .connect();
   }
 
   private static ConfigurableApplicationContext start(InMemoryRedis redis) {
     return new SpringApplicationBuilder(Application.class)
         .web(WebApplicationType.NONE)
         .properties(Map.of("port", redis.port()))
+        .properties(
+            "holdfast.lock.redis.request-timeout=30s", "holdfast.lock.redis.connect-timeout=2m")
         .run();
   }
 

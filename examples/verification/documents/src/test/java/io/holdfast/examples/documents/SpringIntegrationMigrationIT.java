@@ -22,7 +22,7 @@ import org.springframework.integration.support.locks.LockRegistry;
 class SpringIntegrationMigrationIT {
 
   /** Within it a server replies on a machine that is busy with other tests. */
-  private static final Duration BUSY = Duration.ofSeconds(20);
+  private static final Duration BUSY = Duration.ofMinutes(1);
 
   private static final OtherThread OTHER = new OtherThread();
   private static InMemoryRedis redis;
@@ -37,7 +37,8 @@ class SpringIntegrationMigrationIT {
     connections.afterPropertiesSet();
     connections.start();
     registry = new RedisLockRegistry(connections, "orders");
-    locks = RedisLocks.builder().uri(redis.uri()).requestTimeout(BUSY).connect();
+    locks =
+        RedisLocks.builder().uri(redis.uri()).requestTimeout(BUSY).connectTimeout(BUSY).connect();
   }
 
   @AfterAll

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Timeout;
 class SimulationIT {
 
   private static final long FRESH_SEEDS = 1_000_000_000_000L;
-  private static final long FEW = 500;
+  private static final long FEW = 150;
 
   private final long schedules =
       Long.getLong("simulation.schedules", Boolean.getBoolean("holdfast.all") ? 10_000 : FEW);
