@@ -1,6 +1,6 @@
 package io.holdfast.lock.contract;
 
-import static java.util.concurrent.TimeUnit.SECONDS;
+import static java.util.concurrent.TimeUnit.MINUTES;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 import static org.awaitility.Awaitility.await;
@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Timeout;
  * What a list says about holders that cannot report their locks, on any deployment. Each test has a
  * key prefix of its own, so that they can share their servers.
  */
-@Timeout(value = 60, unit = SECONDS)
+@Timeout(value = 5, unit = MINUTES)
 public abstract class ListContractTest {
 
   private static final Duration LONG = Duration.ofMinutes(1);

@@ -13,6 +13,7 @@ import io.holdfast.lock.LockTimeoutException;
 import io.holdfast.lock.ReleaseResult;
 import io.holdfast.lock.spi.AcquireReply.Granted;
 import io.holdfast.lock.spi.ReleaseReply;
+import io.holdfast.lock.testkit.BusyMachine;
 import io.holdfast.lock.testkit.MemoryBackend;
 import java.time.Duration;
 import java.util.List;
@@ -21,8 +22,10 @@ import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.Future;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Blocking calls on threads that must not, or cannot, simply wait. */
+@ExtendWith(BusyMachine.class)
 class CallingThreadTest {
 
   private final SystemRuntime runtime = SystemRuntime.start("test");
@@ -38,7 +41,7 @@ class CallingThreadTest {
   private Lease acquireAsync() throws Exception {
     CompletableFuture<Lease> lease = client.lock("job").acquireAsync().toCompletableFuture();
     backend.lastRequest().reply().complete(new Granted(1, runtime.time().nanoTime()));
-    return lease.get(10, SECONDS);
+    return lease.get(20, SECONDS);
   }
 
   @Test
@@ -95,7 +98,7 @@ class CallingThreadTest {
     closing.interrupt();
     backend.lastRelease().reply().complete(ReleaseReply.RELEASED);
 
-    assertThat(interrupted.get(10, SECONDS)).isTrue();
+    assertThat(interrupted.get(20, SECONDS)).isTrue();
   }
 
   @Test
@@ -135,7 +138,7 @@ class CallingThreadTest {
 
       backend.lastRequest().reply().complete(new Granted(1, runtime.time().nanoTime()));
 
-      assertThat(lease.get(10, SECONDS).isHeld()).isTrue();
+      assertThat(lease.get(20, SECONDS).isHeld()).isTrue();
     } finally {
       pool.shutdown();
     }

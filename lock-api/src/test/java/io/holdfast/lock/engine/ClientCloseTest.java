@@ -12,6 +12,7 @@ import io.holdfast.lock.spi.BackendException;
 import io.holdfast.lock.spi.LockBackend;
 import io.holdfast.lock.spi.ReleaseReply;
 import io.holdfast.lock.spi.RenewalReply;
+import io.holdfast.lock.testkit.BusyMachine;
 import io.holdfast.lock.testkit.MemoryBackend;
 import io.holdfast.lock.testkit.VirtualRuntime;
 import java.lang.reflect.InvocationHandler;
@@ -27,8 +28,10 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Closing a client releases every lock that it can. */
+@ExtendWith(BusyMachine.class)
 class ClientCloseTest {
 
   private final VirtualRuntime runtime = new VirtualRuntime();
@@ -91,7 +94,7 @@ class ClientCloseTest {
         .reply()
         .completeExceptionally(BackendException.transientFailure("refused", null).withoutEffect());
 
-    assertThat(closed.await(10, TimeUnit.SECONDS)).isTrue();
+    assertThat(closed.await(20, TimeUnit.SECONDS)).isTrue();
     assertThat(backend.lastRelease().reply()).isCompleted();
   }
 
@@ -161,7 +164,7 @@ class ClientCloseTest {
 
     client.close();
 
-    assertThat(failedRelease).succeedsWithin(Duration.ofSeconds(10));
+    assertThat(failedRelease).succeedsWithin(Duration.ofSeconds(20));
     assertThat(lease.state()).isEqualTo(LeaseState.RELEASED);
     assertThat(backend.releases).hasSize(2);
   }

@@ -13,6 +13,7 @@ import io.holdfast.lock.LockOptions;
 import io.holdfast.lock.LossReason;
 import io.holdfast.lock.ReleaseResult;
 import io.holdfast.lock.spi.TimeSource;
+import io.holdfast.lock.testkit.BusyMachine;
 import io.holdfast.lock.testkit.ExpectedErrors;
 import io.holdfast.lock.testkit.MemoryBackend;
 import java.time.Duration;
@@ -26,7 +27,9 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 
+@ExtendWith(BusyMachine.class)
 class SystemRuntimeTest {
 
   private final SystemRuntime runtime = SystemRuntime.start("test");
@@ -116,11 +119,11 @@ class SystemRuntimeTest {
     TimeSource.Cancellable pending =
         runtime.time().schedule(Duration.ZERO, () -> timer.complete(Thread.currentThread()));
 
-    assertThat(callback.get(10, SECONDS).getName()).startsWith("lock-callback-test-");
+    assertThat(callback.get(20, SECONDS).getName()).startsWith("lock-callback-test-");
     assertThat(callback.join().isDaemon()).isTrue();
     assertThat(callback.join().getContextClassLoader())
         .isSameAs(Thread.currentThread().getContextClassLoader());
-    assertThat(timer.get(10, SECONDS).getName()).startsWith("lock-timer-test-");
+    assertThat(timer.get(20, SECONDS).getName()).startsWith("lock-timer-test-");
     assertThat(timer.join().isDaemon()).isTrue();
     pending.cancel();
   }
@@ -134,7 +137,7 @@ class SystemRuntimeTest {
         .callbackExecutor()
         .execute(() -> name.complete(Thread.currentThread().getName()));
 
-    assertThat(name.get(10, SECONDS)).isEqualTo("lock-callback-1").hasSize(15);
+    assertThat(name.get(20, SECONDS)).isEqualTo("lock-callback-1").hasSize(15);
     ofDefaultClient.close();
   }
 
@@ -144,7 +147,7 @@ class SystemRuntimeTest {
 
     runtime.closeExecutor().execute(() -> closing.complete(Thread.currentThread()));
 
-    assertThat(closing.get(10, SECONDS).getName()).startsWith("lock-closing-test-");
+    assertThat(closing.get(20, SECONDS).getName()).startsWith("lock-closing-test-");
     assertThat(closing.join().isDaemon()).isFalse();
   }
 
@@ -161,7 +164,7 @@ class SystemRuntimeTest {
               });
       runtime.callbackExecutor().execute(() -> next.complete("ran"));
 
-      assertThat(next.get(10, SECONDS)).isEqualTo("ran");
+      assertThat(next.get(20, SECONDS)).isEqualTo("ran");
       errors.await(1, "lock-callback-test-");
     }
   }
@@ -182,12 +185,12 @@ class SystemRuntimeTest {
               awaitQuietly(mayEnd);
               ended.complete("ended");
             });
-    assertThat(started.await(10, SECONDS)).isTrue();
+    assertThat(started.await(20, SECONDS)).isTrue();
 
     runtime.close();
     mayEnd.countDown();
 
-    assertThat(ended.get(10, SECONDS)).isEqualTo("ended");
+    assertThat(ended.get(20, SECONDS)).isEqualTo("ended");
     await().until(() -> !timer.get().isAlive());
     assertThatThrownBy(() -> runtime.callbackExecutor().execute(() -> {}))
         .isInstanceOf(RejectedExecutionException.class);

@@ -50,7 +50,7 @@ public final class MariaDbServer implements AutoCloseable {
               user,
               "--auth-root-authentication-method=normal",
               "--skip-test-db");
-      if (!installation.waitFor(120, TimeUnit.SECONDS) || installation.exitValue() != 0) {
+      if (!installation.waitFor(4, TimeUnit.MINUTES) || installation.exitValue() != 0) {
         installation.destroyForcibly();
         throw new AssertionError(Files.readString(dir.resolve("log")));
       }
@@ -94,7 +94,7 @@ public final class MariaDbServer implements AutoCloseable {
 
   private void awaitConnection() {
     Awaitility.await()
-        .atMost(Duration.ofSeconds(60))
+        .atMost(Duration.ofMinutes(2))
         .ignoreExceptionsInstanceOf(SQLException.class)
         .until(
             () -> {

@@ -71,7 +71,7 @@ class LeakDetectionTest {
 
   private void assertLoggedAndExpired(String callSite) {
     await()
-        .atMost(Duration.ofSeconds(20))
+        .atMost(Duration.ofMinutes(1))
         .until(
             () -> {
               System.gc();

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.holdfast.lock.testkit.BusyMachine;
 import java.time.Duration;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
@@ -16,7 +17,9 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 
+@ExtendWith(BusyMachine.class)
 class BlockingWaitTest {
 
   private static final Duration LONG = Duration.ofSeconds(30);
@@ -70,7 +73,7 @@ class BlockingWaitTest {
 
     reply.complete("granted");
 
-    assertThat(joined.get(10, SECONDS)).isEqualTo("granted");
+    assertThat(joined.get(20, SECONDS)).isEqualTo("granted");
   }
 
   @Test
@@ -79,7 +82,7 @@ class BlockingWaitTest {
 
     reply.complete("granted");
 
-    assertThat(got.get(10, SECONDS)).isEqualTo("granted");
+    assertThat(got.get(20, SECONDS)).isEqualTo("granted");
   }
 
   @Test
@@ -88,7 +91,7 @@ class BlockingWaitTest {
 
     reply.complete("granted");
 
-    assertThat(got.get(10, SECONDS)).isEqualTo("granted");
+    assertThat(got.get(20, SECONDS)).isEqualTo("granted");
   }
 
   @Test
@@ -96,7 +99,7 @@ class BlockingWaitTest {
     Callable<String> call = () -> BlockingWait.get(reply, Duration.ofMillis(1));
 
     assertThatThrownBy(call::call).isInstanceOf(TimeoutException.class);
-    assertThatThrownBy(() -> fullPool.submit(call).get(10, SECONDS))
+    assertThatThrownBy(() -> fullPool.submit(call).get(20, SECONDS))
         .hasRootCauseInstanceOf(TimeoutException.class);
   }
 
@@ -113,7 +116,7 @@ class BlockingWaitTest {
 
     reply.complete("granted");
 
-    assertThat(ranMeanwhile.get(10, SECONDS)).isFalse();
+    assertThat(ranMeanwhile.get(20, SECONDS)).isFalse();
   }
 
   @Test
@@ -122,7 +125,7 @@ class BlockingWaitTest {
 
     growingPool.execute(() -> reply.complete("released by the next task"));
 
-    assertThat(joined.get(10, SECONDS)).isEqualTo("released by the next task");
+    assertThat(joined.get(20, SECONDS)).isEqualTo("released by the next task");
   }
 
   @Test
@@ -146,7 +149,7 @@ class BlockingWaitTest {
     await().until(() -> isWaiting(thread.get()) && reply.getNumberOfDependents() > 1);
     reply.complete("granted");
 
-    assertThat(result.get(10, SECONDS)).as("the interrupt status after join").isTrue();
+    assertThat(result.get(20, SECONDS)).as("the interrupt status after join").isTrue();
   }
 
   @Test

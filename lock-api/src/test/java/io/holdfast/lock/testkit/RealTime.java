@@ -26,7 +26,7 @@ public final class RealTime {
 
   /** Raises Awaitility's limit. It only ends a test that hangs, so no fact may depend on it. */
   public static void allowForABusyMachine() {
-    Awaitility.setDefaultTimeout(Duration.ofSeconds(40));
+    Awaitility.setDefaultTimeout(Duration.ofMinutes(1));
   }
 
   /** Waits until renewals have moved the deadline of each lease. Fails if one is lost instead. */

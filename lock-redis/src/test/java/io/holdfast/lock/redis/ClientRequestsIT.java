@@ -9,6 +9,7 @@ import io.holdfast.lock.LockList;
 import io.holdfast.lock.LockType;
 import io.holdfast.lock.engine.SystemRuntime;
 import io.holdfast.lock.redis.testing.LateReplies;
+import io.holdfast.lock.redis.testing.RedisWarmUp;
 import io.holdfast.lock.spi.LeaseListener;
 import io.holdfast.lock.spi.LockId;
 import io.holdfast.server.embedded.InMemoryRedis;
@@ -23,9 +24,11 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 
 /** A backend with a protocol of its own, beside an ordinary client that holds a lock. */
 @DisplayName("[embedded]")
+@ExtendWith(RedisWarmUp.class)
 class ClientRequestsIT implements LeaseListener {
 
   private static final String INBOX = "holdfast:inbox:own";

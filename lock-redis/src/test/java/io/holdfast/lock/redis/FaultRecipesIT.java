@@ -10,6 +10,7 @@ import io.holdfast.lock.LeaseState;
 import io.holdfast.lock.LockClient;
 import io.holdfast.lock.LockOptions;
 import io.holdfast.lock.LockUnavailableException;
+import io.holdfast.lock.redis.testing.RedisWarmUp;
 import io.holdfast.server.embedded.FaultyRedis;
 import io.holdfast.server.embedded.InMemoryRedis;
 import io.holdfast.server.embedded.Topology;
@@ -25,8 +26,10 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 
 /** The recipes of docs/server/faults.md, line by line, as tests of a small service. */
+@ExtendWith(RedisWarmUp.class)
 class FaultRecipesIT {
 
   private static final Path PAGE = Path.of("../docs/server/faults.md");

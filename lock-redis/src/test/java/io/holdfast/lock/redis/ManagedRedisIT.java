@@ -1,5 +1,6 @@
 package io.holdfast.lock.redis;
 
+import static java.util.concurrent.TimeUnit.MINUTES;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -21,7 +22,7 @@ import org.junit.jupiter.params.provider.EnumSource.Mode;
 /** All kinds of locks on servers that refuse what managed services refuse. */
 @DisplayName("[real] Managed Redis")
 @EnabledIf("io.holdfast.server.testing.RealRedis#isVersion7") // Redis 6 cannot refuse subcommands.
-@Timeout(value = 60, unit = SECONDS)
+@Timeout(value = 5, unit = MINUTES)
 class ManagedRedisIT {
 
   @Test

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.holdfast.lock.redis.testing.LogWarnings;
 import io.holdfast.lock.redis.testing.RawRedis;
+import io.holdfast.lock.redis.testing.RedisWarmUp;
 import io.holdfast.lock.spi.BackendException;
 import io.holdfast.server.embedded.InMemoryRedis;
 import io.lettuce.core.SslOptions;
@@ -22,9 +23,11 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 
 /** A node that starts, stops and restarts. */
 @DisplayName("[embedded]")
+@ExtendWith(RedisWarmUp.class)
 class RedisNodesIT {
 
   private static final Duration TIMEOUT = Duration.ofSeconds(10);

@@ -6,11 +6,13 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.condition.EnabledIf;
+import org.junit.jupiter.api.extension.ExtendWith;
 
 /** The lock contract on three masters in containers. */
 @DisplayName("[container] on three masters")
 @EnabledIf("io.holdfast.server.testing.RedisContainer#isAvailable")
 @Tag("slow")
+@ExtendWith(QuorumWarmUp.class)
 class ContainerContractIT extends OnMasters {
 
   private final List<RedisContainer> containers =

@@ -8,8 +8,10 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.extension.ExtendWith;
 
 /** The lock contract on three and five embedded masters. */
+@ExtendWith(QuorumWarmUp.class)
 class EmbeddedContractIT {
 
   private static final int MAX_MASTERS = 5;

@@ -14,8 +14,10 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 
 @DisplayName("[embedded] a callback of a node")
+@ExtendWith(QuorumWarmUp.class)
 class NodeCallbackIT {
 
   /** Asks again if the reply arrives so early that the calling thread runs the callback. */

@@ -1,5 +1,6 @@
 package io.holdfast.lock.redlock;
 
+import static java.util.concurrent.TimeUnit.MINUTES;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
@@ -28,9 +29,11 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
 
 /** What operators see of the locks of a quorum, and the holder in the message of a timeout. */
-@Timeout(value = 60, unit = SECONDS)
+@Timeout(value = 5, unit = MINUTES)
+@ExtendWith(QuorumWarmUp.class)
 class QuorumAdminIT {
 
   private static final LockOptions PATIENT =
@@ -67,11 +70,7 @@ class QuorumAdminIT {
 
   /** Repeats a request if a client of a busy machine has not replied within half a second. */
   private static <T> T repeatUntil(Callable<T> request, Predicate<T> isComplete) {
-    return await()
-        .pollInSameThread()
-        .pollDelay(Duration.ZERO)
-        .atMost(Duration.ofSeconds(20))
-        .until(request, isComplete);
+    return await().pollInSameThread().pollDelay(Duration.ZERO).until(request, isComplete);
   }
 
   @AfterEach

@@ -19,9 +19,11 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 
 /** The contract of lists on a quorum, and which nodes have to have a lock. */
 @DisplayName("[embedded] Lists on a quorum")
+@ExtendWith(QuorumWarmUp.class)
 class QuorumListIT extends ListContractTest {
 
   private static List<InMemoryRedis> servers;

@@ -15,9 +15,11 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.condition.EnabledIf;
+import org.junit.jupiter.api.extension.ExtendWith;
 
 /** The lock contract on real masters, with the Redis user that the documentation recommends. */
 @EnabledIf("io.holdfast.server.testing.RealRedis#isAvailable")
+@ExtendWith(QuorumWarmUp.class)
 class RealContractIT {
 
   private static final int MAX_MASTERS = 5;

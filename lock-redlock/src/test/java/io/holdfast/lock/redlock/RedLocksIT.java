@@ -13,6 +13,7 @@ import io.holdfast.lock.LockOptions;
 import io.holdfast.lock.LockUnavailableException;
 import io.holdfast.lock.spi.BackendException;
 import io.holdfast.server.embedded.InMemoryRedis;
+import io.holdfast.server.testing.FreePort;
 import io.lettuce.core.RedisCredentials;
 import io.lettuce.core.RedisCredentialsProvider;
 import java.net.URI;
@@ -22,10 +23,12 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.slf4j.LoggerFactory;
 
 /** Connecting with valid configurations, and the message for each invalid one. */
 @SuppressWarnings("deprecation") // Lettuce 6 has only RedisCredentialsProvider.
+@ExtendWith(QuorumWarmUp.class)
 class RedLocksIT {
 
   /** For tests that acquire locks: a busy machine takes longer than the default. */
@@ -47,11 +50,9 @@ class RedLocksIT {
     return servers.stream().map(InMemoryRedis::uri).toList();
   }
 
-  /** Returns the URI of a server that has been stopped. */
+  /** Returns a URI at which nothing listens. */
   private static String unusedUri() {
-    try (InMemoryRedis gone = InMemoryRedis.start()) {
-      return gone.uri();
-    }
+    return "redis://127.0.0.1:" + FreePort.next();
   }
 
   private static RedLocks.Builder builder() {
@@ -85,7 +86,10 @@ class RedLocksIT {
 
   @Test
   void connect_withoutQuorum_succeedsIfItNeedNotFailFast() throws Exception {
-    List<InMemoryRedis> later = IntStream.range(0, 3).mapToObj(i -> InMemoryRedis.start()).toList();
+    List<InMemoryRedis> later =
+        IntStream.range(0, 3)
+            .mapToObj(i -> InMemoryRedis.builder().port(FreePort.next()).start())
+            .toList();
     later.forEach(InMemoryRedis::close);
     try (RedLockClient client =
         RedLocks.builder()
@@ -120,6 +124,7 @@ class RedLocksIT {
     try (RedLockClient client =
         RedLocks.builder()
             .uris(List.of(uris().get(0), uris().get(1), down))
+            .nodeTimeout(NODE_TIMEOUT)
             .delayedRestart(DelayedRestart.NO_NODE)
             .connect()) {
       assertThat(client.status().voting()).isEqualTo(2);

@@ -17,6 +17,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
+import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
  * A machine reboots with a clock that is slow, and Redis starts before the clock has been set.
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.condition.EnabledIf;
 @DisplayName("[real]")
 @Tag("failover")
 @EnabledIf("io.holdfast.server.testing.WallClock#isAvailable")
+@ExtendWith(QuorumWarmUp.class)
 class SteppedClockIT {
 
   private static final Duration MAX_LEASE = Duration.ofSeconds(5);

@@ -3,9 +3,12 @@ package io.holdfast.lock.engine.lease;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.holdfast.lock.testkit.BusyMachine;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 
+@ExtendWith(BusyMachine.class)
 class OwnerThreadTest {
 
   private final Thread holder = new Thread(() -> {}, "holder");

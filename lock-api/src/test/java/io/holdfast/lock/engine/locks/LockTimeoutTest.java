@@ -13,6 +13,7 @@ import io.holdfast.lock.LockTimeoutException;
 import io.holdfast.lock.engine.DefaultLockClient;
 import io.holdfast.lock.engine.SystemRuntime;
 import io.holdfast.lock.spi.LockBackend;
+import io.holdfast.lock.testkit.BusyMachine;
 import io.holdfast.lock.testkit.MemoryBackend;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
@@ -24,10 +25,12 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
  * What a caller learns from a timeout: who holds the lock, and whether both wait for each other.
  */
+@ExtendWith(BusyMachine.class)
 class LockTimeoutTest {
 
   private static final Duration WAIT_TIME = Duration.ofMillis(50);
@@ -112,7 +115,7 @@ class LockTimeoutTest {
     assertThat(timeout.waiters()).isEqualTo(1);
     assertThat(timeout).hasMessageContaining(", 1 is waiting: no lock after 50 ms.");
     lease.release();
-    waiter.get(10, SECONDS).release();
+    waiter.get(20, SECONDS).release();
   }
 
   @Test
@@ -129,12 +132,12 @@ class LockTimeoutTest {
             " client 1 holds stock:7 and waits for order:1, which you hold: take them in one"
                 + " order, or use a multi-lock.");
     own.release();
-    others.get(10, SECONDS).release();
+    others.get(20, SECONDS).release();
   }
 
   @Test
   void acquire_whileTheHolderWaitsForALockOfAnotherThread_reportsNoDeadlock() throws Exception {
-    Lease own = threads.submit(() -> second.lock("order:1").acquire()).get(10, SECONDS);
+    Lease own = threads.submit(() -> second.lock("order:1").acquire()).get(20, SECONDS);
     CompletableFuture<Lease> others = holdAndWait("stock:7", "order:1");
 
     LockTimeoutException timeout = timeout(second.lock("stock:7"));
@@ -142,7 +145,7 @@ class LockTimeoutTest {
     assertThat(timeout.holder()).isEqualTo("client 1");
     assertThat(timeout.deadlock()).isEmpty();
     own.release();
-    others.get(10, SECONDS).release();
+    others.get(20, SECONDS).release();
   }
 
   /** Starts a thread of the first client that holds one lock and waits for another one. */

@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 // The tests lock and unlock in orders that a finally block cannot express.
 @SuppressWarnings("LockNotBeforeTry")
-@Timeout(value = 30, unit = TimeUnit.SECONDS, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Timeout(value = 2, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class LocksOfOneThreadTest {
 
   private static final int CAPACITY = 3;

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.holdfast.lock.engine.SystemRuntime;
+import io.holdfast.lock.testkit.BusyMachine;
 import io.holdfast.lock.testkit.VirtualRuntime;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -24,8 +25,10 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Uses real threads and virtual time. */
+@ExtendWith(BusyMachine.class)
 class CallbackExecutorTest {
 
   private final VirtualRuntime runtime = new VirtualRuntime();
@@ -53,7 +56,7 @@ class CallbackExecutorTest {
           started.complete(Thread.currentThread());
           awaitLatch(mayEnd);
         });
-    return started.get(10, SECONDS);
+    return started.get(20, SECONDS);
   }
 
   /** Starts tasks one after another, each of which keeps its thread. */
@@ -102,8 +105,8 @@ class CallbackExecutorTest {
 
     mayEnd.countDown();
 
-    assertThat(second.get(10, SECONDS)).isSameAs(first);
-    assertThat(third.get(10, SECONDS)).isSameAs(first);
+    assertThat(second.get(20, SECONDS)).isSameAs(first);
+    assertThat(third.get(20, SECONDS)).isSameAs(first);
   }
 
   @Test
@@ -113,7 +116,7 @@ class CallbackExecutorTest {
 
     runtime.advance(Duration.ofMillis(1));
 
-    assertThat(second.get(10, SECONDS)).isNotSameAs(first);
+    assertThat(second.get(20, SECONDS)).isNotSameAs(first);
   }
 
   @Test
@@ -134,7 +137,7 @@ class CallbackExecutorTest {
     assertThat(third).isNotDone();
     runtime.advance(Duration.ofMillis(1));
 
-    assertThat(third.get(10, SECONDS)).isNotNull();
+    assertThat(third.get(20, SECONDS)).isNotNull();
     secondMayEnd.countDown();
   }
 
@@ -143,9 +146,9 @@ class CallbackExecutorTest {
     longTask();
     CompletableFuture<Thread> second = thread();
     runtime.advance(Duration.ofMillis(1));
-    assertThat(second.get(10, SECONDS)).isNotNull();
+    assertThat(second.get(20, SECONDS)).isNotNull();
 
-    assertThat(thread().get(10, SECONDS)).isNotNull(); // No time has passed.
+    assertThat(thread().get(20, SECONDS)).isNotNull(); // No time has passed.
   }
 
   @Test
@@ -155,7 +158,7 @@ class CallbackExecutorTest {
 
     runtime.advance(Duration.ofMillis(2)); // The last check may have been for the task before it.
 
-    assertThat(next.get(10, SECONDS)).isNotNull();
+    assertThat(next.get(20, SECONDS)).isNotNull();
   }
 
   @Test
@@ -168,7 +171,7 @@ class CallbackExecutorTest {
     assertThat(next).isNotDone();
     runtime.advance(Duration.ofMillis(100));
 
-    assertThat(next.get(10, SECONDS)).isNotNull();
+    assertThat(next.get(20, SECONDS)).isNotNull();
     for (Pipe pipe : pipes) {
       pipe.sink().close();
     }
@@ -185,8 +188,8 @@ class CallbackExecutorTest {
             CompletableFuture.allOf(
                 submitAt(start, realTime.callbackExecutor(), other::join),
                 submitAt(start, realTime.callbackExecutor(), () -> other.complete(null)));
-        both.get(10, SECONDS);
-        other.get(10, SECONDS);
+        both.get(20, SECONDS);
+        other.get(20, SECONDS);
       }
     } finally {
       realTime.close();
@@ -231,6 +234,6 @@ class CallbackExecutorTest {
 
     tasks.shutdown();
 
-    assertThat(queued.get(10, SECONDS)).isNotNull();
+    assertThat(queued.get(20, SECONDS)).isNotNull();
   }
 }

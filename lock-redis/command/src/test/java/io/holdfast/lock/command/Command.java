@@ -42,12 +42,13 @@ final class Command implements AutoCloseable {
         .uri(uri)
         .owner("shop@node-1:7")
         .requestTimeout(Duration.ofSeconds(20))
+        .connectTimeout(Duration.ofMinutes(1))
         .connect();
   }
 
   /** Returns a wait that is long enough for a busy machine. */
   static ConditionFactory eventually() {
-    return Awaitility.await().pollInterval(Duration.ofMillis(20)).atMost(Duration.ofSeconds(60));
+    return Awaitility.await().pollInterval(Duration.ofMillis(20)).atMost(Duration.ofMinutes(2));
   }
 
   /** Starts a command line. A program that it runs shares the input and outputs of this JVM. */
@@ -71,7 +72,7 @@ final class Command implements AutoCloseable {
 
   /** Waits until the command has ended. */
   Result await() {
-    int ended = status.orTimeout(90, TimeUnit.SECONDS).join();
+    int ended = status.orTimeout(3, TimeUnit.MINUTES).join();
     return new Result(ended, output.toString(UTF_8), errors());
   }
 

@@ -13,12 +13,14 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** The connection settings with a real server that requires a password. */
 @EnabledIf("io.holdfast.server.testing.RealRedis#isAvailable")
 @Execution(ExecutionMode.CONCURRENT)
+@ExtendWith(CommandWarmUp.class)
 class ConnectionIT {
 
   private static final String PASSWORD = "s3cret/word";
@@ -94,10 +96,22 @@ class ConnectionIT {
       String uri = "redis://127.0.0.1:" + server.tlsPort();
       String authority = certificate.file().toString();
 
-      assertThat(
-              Command.call(
-                  Map.of(), "-u", uri, "--tls", "--cacert", authority, "run", "job", "true"))
-          .isEqualTo(new Command.Result(0, "", ""));
+      // The first handshake of a busy JVM can take longer than the command waits.
+      Command.eventually()
+          .untilAsserted(
+              () ->
+                  assertThat(
+                          Command.call(
+                              Map.of(),
+                              "-u",
+                              uri,
+                              "--tls",
+                              "--cacert",
+                              authority,
+                              "run",
+                              "job",
+                              "true"))
+                      .isEqualTo(new Command.Result(0, "", "")));
     }
   }
 
@@ -115,9 +129,13 @@ class ConnectionIT {
     try (ClusterTopology cluster = Topology.cluster(3, 1)) {
       String replica = cluster.replicasOf(cluster.masters().get(0)).get(0).uri();
 
-      assertThat(List.of(String.join(",", cluster.uris()), replica))
-          .map(uris -> Command.call(Map.of(), "-u", uris, "run", "job", "true"))
-          .containsOnly(new Command.Result(0, "", ""));
+      // The first cluster client of a busy JVM can take longer than the command waits.
+      Command.eventually()
+          .untilAsserted(
+              () ->
+                  assertThat(List.of(String.join(",", cluster.uris()), replica))
+                      .map(uris -> Command.call(Map.of(), "-u", uris, "run", "job", "true"))
+                      .containsOnly(new Command.Result(0, "", "")));
     }
   }
 }

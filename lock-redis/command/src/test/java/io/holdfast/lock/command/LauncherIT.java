@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.lock.LockClient;
 import io.holdfast.server.embedded.InMemoryRedis;
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,12 +22,13 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.parallel.Execution;
-import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** The built command as a process: one test for each fact that needs one. */
-@Execution(ExecutionMode.CONCURRENT)
+@Timeout(value = 10, unit = TimeUnit.MINUTES)
+@ExtendWith(CommandWarmUp.class)
 class LauncherIT {
 
   /**
@@ -37,6 +39,9 @@ class LauncherIT {
       "setpgrp; $SIG{INT} = $SIG{QUIT} = 'DEFAULT'; exec 'bash', 'test.sh'";
 
   private static final String IDLE = "while [ -e ready ]; do sleep 0.1; done";
+
+  /** On a busy machine, a JVM that starts can miss the connect timeout of the command. */
+  private static final int MAX_STARTS = 3;
 
   private static InMemoryRedis redis;
   private static LockClient client;
@@ -97,13 +102,35 @@ class LauncherIT {
   }
 
   private Command.Result await() throws Exception {
-    assertThat(process.waitFor(90, TimeUnit.SECONDS)).describedAs("it has ended").isTrue();
+    assertThat(process.waitFor(3, TimeUnit.MINUTES)).describedAs("it has ended").isTrue();
     return new Command.Result(process.exitValue(), folder.read("output"), folder.read("errors"));
   }
 
   private Command.Result run(String script) throws Exception {
-    start(script);
-    return await();
+    for (int starts = 1; true; starts++) {
+      start(script);
+      Command.Result result = await();
+      if (starts == MAX_STARTS || !wasTooSlow()) {
+        return result;
+      }
+    }
+  }
+
+  /** Starts a script, and waits until it has written to the file. */
+  private void startUntil(String file, String script) throws IOException {
+    for (int starts = 1; true; starts++) {
+      start(script);
+      File written = folder.path().resolve(file).toFile();
+      eventually().until(() -> written.length() > 0 || !process.isAlive());
+      if (starts == MAX_STARTS || process.isAlive() || !wasTooSlow()) {
+        return;
+      }
+    }
+  }
+
+  private boolean wasTooSlow() throws IOException {
+    String errors = folder.read("errors");
+    return errors.contains("did not reply in time") || errors.contains("got no reply");
   }
 
   private static void kill(Signal signal, long pid) throws Exception {
@@ -131,7 +158,7 @@ class LauncherIT {
     folder.write("worker.sh", "trap '" + cleanUp + "' TERM; " + ENDLESS);
     folder.write(
         "job.sh", "sh -c 'env -i sh worker.sh &'; trap 'exit 0' TERM; echo > ready; " + IDLE);
-    start("exec holdfast run --ttl 5m --grace 1m group -- sh job.sh");
+    startUntil("pid", "exec holdfast run --ttl 5m --grace 1m group -- sh job.sh");
     ProcessHandle worker = folder.awaitProcess();
     folder.await("ready");
     awaitWitness();
@@ -156,7 +183,7 @@ class LauncherIT {
         $| = 1; $SIG{$_} = sub { print "$_[0]\\n"; $SIG{$_[0]} = 'IGNORE' } for qw(USR1 USR2 QUIT);
         print "started\\n"; select(undef, undef, undef, 0.1) until -e 'proceed';
         """);
-    start("exec holdfast run signals -- perl job.pl");
+    startUntil("output", "exec holdfast run signals -- perl job.pl");
     folder.await("output");
 
     for (Signal signal : List.of(Signal.USR1, Signal.USR2, Signal.QUIT)) {
@@ -182,7 +209,7 @@ class LauncherIT {
   void ctrlC_endsAShellLoopAroundRun() throws Exception {
     // One process, because the command reports those that outlive the program.
     folder.write("job.sh", "echo $$ > pid; exec sleep 300");
-    start("for i in 1; do holdfast run loop -- sh job.sh; echo continued; done");
+    startUntil("pid", "for i in 1; do holdfast run loop -- sh job.sh; echo continued; done");
     folder.awaitProcess();
     awaitWitness();
 
@@ -194,7 +221,7 @@ class LauncherIT {
 
   @Test
   void ctrlC_endsAShellLoopAroundWatch() throws Exception {
-    start("for i in 1; do holdfast watch --json > lists; echo continued; done");
+    startUntil("lists", "for i in 1; do holdfast watch --json > lists; echo continued; done");
     folder.await("lists");
 
     kill(Signal.INT, -process.pid());

@@ -18,6 +18,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
@@ -26,6 +27,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The commands on three masters that a service uses as a quorum. */
 @Execution(ExecutionMode.CONCURRENT)
+@ExtendWith(CommandWarmUp.class)
 class QuorumIT {
 
   private static final Duration LEASE_TIME = Duration.ofSeconds(20);
@@ -47,6 +49,7 @@ class QuorumIT {
             .uris(masters.stream().map(InMemoryRedis::uri).toList())
             .owner("shop@node-1:7")
             .nodeTimeout(Duration.ofSeconds(5))
+            .connectTimeout(Duration.ofMinutes(1))
             .defaultOptions(LockOptions.builder().leaseTime(LEASE_TIME).build())
             .connect();
     eventually().until(() -> masters.stream().allMatch(QuorumIT::isAnnounced));

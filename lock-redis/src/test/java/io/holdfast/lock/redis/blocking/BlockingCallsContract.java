@@ -4,10 +4,12 @@ import static java.util.concurrent.TimeUnit.MINUTES;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.lock.redis.blocking.BlockingCallsRun.Situation;
+import io.holdfast.lock.redis.testing.RedisWarmUp;
 import io.holdfast.lock.redis.testing.TestServer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -15,7 +17,8 @@ import org.junit.jupiter.params.provider.EnumSource;
  * On every kind of thread, a blocking call gets its lock, or throws the exception that fits, and
  * leaves nothing behind.
  */
-@Timeout(value = 4, unit = MINUTES)
+@Timeout(value = 10, unit = MINUTES)
+@ExtendWith(RedisWarmUp.class)
 abstract class BlockingCallsContract {
 
   private TestServer server;

@@ -44,7 +44,7 @@ final class BlockingCallsRun implements AutoCloseable {
     }
   }
 
-  private static final int LIMIT_SECONDS = 40;
+  private static final int LIMIT_SECONDS = 120;
 
   /** So long that no lock expires during the test. */
   private static final LockOptions PATIENT =
@@ -69,6 +69,7 @@ final class BlockingCallsRun implements AutoCloseable {
     LockClient client =
         RedisLocks.builder()
             .client(threads.application)
+            .connectTimeout(Duration.ofSeconds(LIMIT_SECONDS))
             .requestTimeout(
                 situation.isConnected() ? Duration.ofSeconds(20) : Duration.ofMillis(500))
             .defaultOptions(defaults)

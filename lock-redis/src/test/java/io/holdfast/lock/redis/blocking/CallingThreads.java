@@ -181,7 +181,7 @@ final class CallingThreads implements AutoCloseable {
   /** Starts the tasks that cleaners run: they wait for a garbage collection. */
   void collectGarbage() {
     await()
-        .atMost(Duration.ofSeconds(40))
+        .atMost(Duration.ofMinutes(2))
         .until(
             () -> {
               System.gc();

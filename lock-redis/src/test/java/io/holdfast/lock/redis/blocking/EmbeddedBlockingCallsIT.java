@@ -42,6 +42,7 @@ class EmbeddedBlockingCallsIT extends BlockingCallsContract {
             RedisLocks.builder()
                 .client(application)
                 .requestTimeout(Duration.ofMillis(200))
+                .connectTimeout(Duration.ofMinutes(1))
                 .connect()) {
       CompletableFuture<Throwable> thrown = new CompletableFuture<>();
       link.inject(new LinkFault.Cut(LinkFault.Direction.REPLIES));

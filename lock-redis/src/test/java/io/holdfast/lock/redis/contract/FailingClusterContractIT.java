@@ -2,6 +2,7 @@ package io.holdfast.lock.redis.contract;
 
 import io.holdfast.lock.redis.RedisLocks;
 import io.holdfast.lock.redis.testing.RawRedis;
+import io.holdfast.lock.redis.testing.RedisWarmUp;
 import io.holdfast.server.embedded.ClusterTopology;
 import io.holdfast.server.embedded.InMemoryRedis;
 import io.holdfast.server.embedded.Topology;
@@ -10,6 +11,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
  * The lock contract on a cluster whose masters crash and restart empty, or are isolated
@@ -17,6 +19,7 @@ import org.junit.jupiter.api.Tag;
  */
 @DisplayName("[embedded] Cluster whose masters fail")
 @Tag("failover")
+@ExtendWith(RedisWarmUp.class)
 class FailingClusterContractIT extends FailingMastersContract {
 
   private static ClusterTopology cluster;

@@ -1,12 +1,14 @@
 package io.holdfast.lock.redis.contract;
 
 import io.holdfast.lock.redis.RedisLocks;
+import io.holdfast.lock.redis.testing.RedisWarmUp;
 import io.holdfast.server.embedded.InMemoryRedis;
 import io.holdfast.server.embedded.Topology;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
  * The lock contract while masters crash and restart empty, as replicas of the ones that Sentinels
@@ -14,6 +16,7 @@ import org.junit.jupiter.api.Tag;
  */
 @DisplayName("[embedded] Sentinels whose primary fails")
 @Tag("failover")
+@ExtendWith(RedisWarmUp.class)
 class FailingPrimaryContractIT extends FailingMastersContract {
 
   private static Topology topology;

@@ -6,6 +6,7 @@ import io.holdfast.lock.redis.HazardPolicy;
 import io.holdfast.lock.redis.RedisLocks;
 import io.holdfast.lock.redis.testing.RawRedis;
 import io.holdfast.lock.redis.testing.RedisContract;
+import io.holdfast.lock.redis.testing.RedisWarmUp;
 import io.holdfast.lock.redis.testing.TestServer;
 import io.holdfast.server.embedded.ClusterTopology;
 import io.holdfast.server.embedded.Topology;
@@ -17,8 +18,10 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.condition.EnabledIf;
+import org.junit.jupiter.api.extension.ExtendWith;
 
 /** The contract of lists on one server, with Sentinels and in a cluster. */
+@ExtendWith(RedisWarmUp.class)
 class ListContractIT {
 
   private static final String HAS_REDIS = "io.holdfast.server.testing.RealRedis#isAvailable";

@@ -2,6 +2,7 @@ package io.holdfast.lock.redis.contract;
 
 import io.holdfast.lock.LockClient;
 import io.holdfast.lock.redis.testing.RedisContract;
+import io.holdfast.lock.redis.testing.RedisWarmUp;
 import io.holdfast.server.embedded.ClusterTopology;
 import io.holdfast.server.embedded.Topology;
 import io.lettuce.core.RedisURI;
@@ -9,10 +10,12 @@ import io.lettuce.core.cluster.RedisClusterClient;
 import java.time.Duration;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.extension.ExtendWith;
 
 /** The contract of mutexes on a cluster, through the caller's own Redis client. */
 @DisplayName("[embedded] Cluster through the caller's RedisClusterClient")
 @Tag("slow")
+@ExtendWith(RedisWarmUp.class)
 class OwnClusterClientContractIT extends RedisMutexContract {
 
   private final ClusterTopology cluster =

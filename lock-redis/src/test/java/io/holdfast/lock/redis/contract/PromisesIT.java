@@ -4,6 +4,7 @@ import io.holdfast.lock.LockClient;
 import io.holdfast.lock.contract.promises.RealTimePromises;
 import io.holdfast.lock.redis.RedisLocks;
 import io.holdfast.lock.redis.testing.RedisContract;
+import io.holdfast.lock.redis.testing.RedisWarmUp;
 import io.holdfast.lock.spi.LockKind.Family;
 import io.holdfast.server.embedded.InMemoryRedis;
 import io.holdfast.server.testing.RealRedis;
@@ -14,8 +15,10 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.condition.EnabledIf;
+import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Every guarantee of every synchronizer, on a server. */
+@ExtendWith(RedisWarmUp.class)
 class PromisesIT {
 
   @Nested

@@ -19,7 +19,7 @@ public final class LateReplies {
     return await()
         .pollInSameThread()
         .pollDelay(Duration.ZERO)
-        .atMost(Duration.ofSeconds(30))
+        .atMost(Duration.ofMinutes(1))
         .until(request, isComplete);
   }
 }

@@ -14,11 +14,13 @@ import java.util.Deque;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
  * A master and its replica, one address that leads to the master until a test changes it, and the
  * clients of the test.
  */
+@ExtendWith(RedisWarmUp.class)
 public abstract class MovingMasterFixture {
 
   public static final String NAME = "job";

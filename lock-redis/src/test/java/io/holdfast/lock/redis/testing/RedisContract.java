@@ -15,8 +15,10 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 
 /** The contract of all synchronizers on a Redis deployment. */
+@ExtendWith(RedisWarmUp.class)
 public abstract class RedisContract extends KindsContractTest {
 
   /** A request timeout that outlasts a pause. */
@@ -35,7 +37,7 @@ public abstract class RedisContract extends KindsContractTest {
 
   @Override
   public LockClient newClient() {
-    return patient().uri(uri()).connect();
+    return patient().uri(uri()).connectTimeout(Duration.ofMinutes(1)).connect();
   }
 
   @Override
@@ -65,7 +67,7 @@ public abstract class RedisContract extends KindsContractTest {
   }
 
   public static LockClient clientOfCluster(List<String> uris) {
-    RedisLocks.Builder builder = patient().cluster();
+    RedisLocks.Builder builder = patient().cluster().connectTimeout(Duration.ofMinutes(1));
     uris.forEach(builder::uri);
     return builder.connect();
   }

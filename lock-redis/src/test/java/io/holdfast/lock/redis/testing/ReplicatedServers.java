@@ -34,7 +34,7 @@ public final class ReplicatedServers implements AutoCloseable {
   }
 
   public static ConditionFactory inTime() {
-    return await().atMost(Duration.ofSeconds(30)).pollInterval(Duration.ofMillis(20));
+    return await().atMost(Duration.ofSeconds(50)).pollInterval(Duration.ofMillis(20));
   }
 
   private static String info(RealRedis server, String section) {

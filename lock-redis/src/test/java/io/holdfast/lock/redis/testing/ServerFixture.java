@@ -1,6 +1,6 @@
 package io.holdfast.lock.redis.testing;
 
-import static java.util.concurrent.TimeUnit.SECONDS;
+import static java.util.concurrent.TimeUnit.MINUTES;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -10,7 +10,6 @@ import io.holdfast.lock.LockOptions;
 import io.holdfast.lock.redis.RedisLocks;
 import io.holdfast.lock.redis.RedisScript;
 import io.holdfast.lock.redis.internal.script.Scripts;
-import io.holdfast.lock.testkit.RealTime;
 import io.holdfast.server.embedded.FaultyRedis;
 import io.holdfast.server.faults.LinkFault;
 import java.time.Duration;
@@ -23,12 +22,13 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Starts a new server for each test, and closes clients, links and threads after it. */
-@Timeout(value = 60, unit = SECONDS)
+@Timeout(value = 5, unit = MINUTES)
+@ExtendWith(RedisWarmUp.class)
 public abstract class ServerFixture {
 
   public static final String NAME = "job";
@@ -49,11 +49,6 @@ public abstract class ServerFixture {
   /** Returns the configuration of the server. */
   public String[] config() {
     return new String[0];
-  }
-
-  @BeforeAll
-  static void allowForABusyMachine() {
-    RealTime.allowForABusyMachine();
   }
 
   @BeforeEach
@@ -78,7 +73,7 @@ public abstract class ServerFixture {
 
   /** Connects a client whose requests outlast a stall of a busy machine. */
   public final LockClient connect() {
-    return connect(RedisContract.patient().uri(server.uri()));
+    return connect(RedisContract.patient().uri(server.uri()).connectTimeout(Duration.ofMinutes(1)));
   }
 
   /** Connects a client with the default request timeout, for a test that waits for it. */
@@ -177,7 +172,7 @@ public abstract class ServerFixture {
 
   /** Asserts that another client can acquire the lock before any lease could have expired. */
   public final void assertLockIsFree() throws InterruptedException {
-    Optional<Lease> lease = connect().lock(NAME).tryAcquire(Duration.ofSeconds(10));
+    Optional<Lease> lease = connect().lock(NAME).tryAcquire(Duration.ofSeconds(20));
     assertThat(lease).isPresent();
     lease.orElseThrow().release();
   }

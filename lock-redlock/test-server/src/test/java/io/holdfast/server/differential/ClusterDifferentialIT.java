@@ -77,7 +77,7 @@ class ClusterDifferentialIT {
   private static void awaitReady(int port) {
     try (RespClient client = RespClient.connect(port)) {
       await()
-          .atMost(Duration.ofSeconds(20))
+          .atMost(Duration.ofMinutes(1))
           .pollInterval(Duration.ofMillis(10))
           .until(
               () ->

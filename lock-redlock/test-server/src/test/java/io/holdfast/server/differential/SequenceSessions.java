@@ -104,7 +104,7 @@ final class SequenceSessions implements AutoCloseable {
         .pollInSameThread()
         .pollDelay(Duration.ZERO)
         .pollInterval(Duration.ofMillis(1))
-        .atMost(Duration.ofSeconds(10))
+        .atMost(Duration.ofMinutes(1))
         .until(
             () -> {
               String client = admin.command("CLIENT", "LIST", "ID", ids.get(name));

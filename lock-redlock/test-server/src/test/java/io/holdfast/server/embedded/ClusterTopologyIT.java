@@ -44,7 +44,7 @@ class ClusterTopologyIT {
     InMemoryRedis replica = cluster.replicasOf(former).get(0);
     try (RespClient client = RespClient.connect(former.port())) {
       client.command("SET", KEY, "value");
-      assertThat(client.command("WAIT", "1", "10000")).isEqualTo(":1\r\n");
+      assertThat(client.command("WAIT", "1", "50000")).isEqualTo(":1\r\n");
     }
     former.close();
 
@@ -115,7 +115,7 @@ class ClusterTopologyIT {
 
   private static void eventually(Callable<Boolean> condition) {
     await()
-        .atMost(Duration.ofSeconds(40))
+        .atMost(Duration.ofSeconds(100))
         .pollInterval(Duration.ofMillis(20))
         .ignoreExceptions()
         .until(condition);

@@ -3,6 +3,7 @@ package io.holdfast.server.embedded;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.holdfast.server.testing.BusyMachine;
 import io.holdfast.server.testing.FreePort;
 import io.holdfast.server.testing.RespClient;
 import io.holdfast.server.testing.ServerProcess;
@@ -14,9 +15,11 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Paths in a configuration may contain any character and are relative to {@code dir}. */
+@ExtendWith(BusyMachine.class)
 class ConfiguredPathsIT {
 
   @TempDir private Path root;

@@ -3,6 +3,7 @@ package io.holdfast.server.embedded;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.holdfast.server.testing.BusyMachine;
 import io.holdfast.server.testing.FreePort;
 import io.holdfast.server.testing.RespClient;
 import io.holdfast.server.testing.ServerProcess;
@@ -23,9 +24,11 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The server as a process, as tools start and monitor redis-server. */
+@ExtendWith(BusyMachine.class)
 class MainIT {
 
   @TempDir private Path dir;
@@ -251,7 +254,7 @@ class MainIT {
       client.command("SET", "k", "v");
       client.command("CONFIG", "SET", "watchdog-period", "200");
       await()
-          .atMost(Duration.ofSeconds(30))
+          .atMost(Duration.ofMinutes(1))
           .untilAsserted(
               () -> {
                 client.command("DEBUG", "SLEEP", "1");
@@ -346,7 +349,7 @@ class MainIT {
       try (RespClient client = client()) {
         assertThat(client.command("SHUTDOWN")).isEmpty();
         // Not onExit(), which waits forever for a zombie if no process reaps orphans.
-        await().atMost(Duration.ofSeconds(20)).until(() -> daemon.info().command().isEmpty());
+        await().atMost(Duration.ofMinutes(1)).until(() -> daemon.info().command().isEmpty());
       } finally {
         daemon.destroyForcibly();
       }

@@ -43,7 +43,7 @@ class SentinelTopologyIT {
     InMemoryRedis former = topology.primary();
     try (RespClient client = RespClient.connect(former.port())) {
       client.command("SET", "key", "value");
-      assertThat(client.command("WAIT", "2", "10000")).isEqualTo(":2\r\n");
+      assertThat(client.command("WAIT", "2", "50000")).isEqualTo(":2\r\n");
     }
     former.close();
 
@@ -85,12 +85,12 @@ class SentinelTopologyIT {
     try (RespClient client = RespClient.connect(topology.primary().port())) {
       client.command("SET", "key", "value");
 
-      assertThat(client.command("WAIT", "1", "10000")).isEqualTo(":1\r\n");
+      assertThat(client.command("WAIT", "1", "50000")).isEqualTo(":1\r\n");
       assertThat(client.command("WAIT", "2", "300")).isEqualTo(":1\r\n");
       assertThat(command(replica, "GET", "key")).isEqualTo("$-1\r\n");
 
       topology.heal();
-      assertThat(client.command("WAIT", "2", "10000")).isEqualTo(":2\r\n");
+      assertThat(client.command("WAIT", "2", "50000")).isEqualTo(":2\r\n");
     }
   }
 
@@ -126,7 +126,7 @@ class SentinelTopologyIT {
 
   private static void eventually(Callable<Boolean> condition) {
     await()
-        .atMost(Duration.ofSeconds(40))
+        .atMost(Duration.ofSeconds(100))
         .pollInterval(Duration.ofMillis(20))
         .ignoreExceptions()
         .until(condition);

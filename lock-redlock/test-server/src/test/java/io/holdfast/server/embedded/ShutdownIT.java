@@ -3,6 +3,7 @@ package io.holdfast.server.embedded;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.holdfast.server.testing.BusyMachine;
 import io.holdfast.server.testing.FreePort;
 import io.holdfast.server.testing.RespClient;
 import io.holdfast.server.testing.ServerProcess;
@@ -12,9 +13,11 @@ import java.nio.file.Path;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** How a server process exits, or keeps running, after SHUTDOWN or a signal. */
+@ExtendWith(BusyMachine.class)
 class ShutdownIT {
 
   private static final String REJECTED = "-ERR Errors trying to SHUTDOWN. Check logs.\r\n";

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.moilioncircle.redis.replicator.FileType;
 import io.holdfast.server.embedded.InMemoryRedis;
+import io.holdfast.server.testing.BusyMachine;
 import io.holdfast.server.testing.RespClient;
 import java.io.IOException;
 import java.io.InputStream;
@@ -15,9 +16,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Checks the server's files with an independent parser. */
+@ExtendWith(BusyMachine.class)
 class IndependentParserIT {
 
   private static final String INCR_FILE = "appendonlydir/appendonly.aof.%d.incr.aof";

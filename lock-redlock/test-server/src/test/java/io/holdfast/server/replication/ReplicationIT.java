@@ -90,7 +90,7 @@ class ReplicationIT {
       replica.follow(master);
       write(master, 1);
 
-      assertThat(master.line("WAIT 1 10000")).isEqualTo(":1\r\n");
+      assertThat(master.line("WAIT 1 50000")).isEqualTo(":1\r\n");
       assertThat(replica.line("GET text:1")).isEqualTo(master.line("GET text:1"));
     }
   }
@@ -103,7 +103,7 @@ class ReplicationIT {
       replica.follow(master);
       write(master, 1);
 
-      assertThat(master.line("FAILOVER TIMEOUT 10000")).isEqualTo("+OK\r\n");
+      assertThat(master.line("FAILOVER TIMEOUT 50000")).isEqualTo("+OK\r\n");
       master.awaitConnected();
       write(replica, 2);
       master.awaitAllOf(replica);

@@ -12,7 +12,7 @@ import java.nio.charset.StandardCharsets;
 record ScriptedMaster(Socket replica, BufferedReader lines, String replicationId)
     implements AutoCloseable {
 
-  private static final int TIMEOUT_MILLIS = 10_000;
+  private static final int TIMEOUT_MILLIS = 60_000;
 
   static ServerSocket listen() throws IOException {
     ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());

@@ -123,7 +123,7 @@ public final class EitherServer implements AutoCloseable {
   }
 
   private static void eventually(Callable<Boolean> condition) {
-    await().atMost(Duration.ofSeconds(20)).pollInterval(Duration.ofMillis(20)).until(condition);
+    await().atMost(Duration.ofMinutes(1)).pollInterval(Duration.ofMillis(20)).until(condition);
   }
 
   /** Returns a digest of the dataset. */

@@ -46,7 +46,7 @@ public final class RealRedisCluster implements AutoCloseable {
       }
     }
     await()
-        .atMost(Duration.ofSeconds(30))
+        .atMost(Duration.ofMinutes(2))
         .pollInterval(Duration.ofMillis(50))
         .until(() -> nodes.stream().allMatch(this::serves));
   }

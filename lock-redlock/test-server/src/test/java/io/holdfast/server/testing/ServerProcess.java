@@ -16,7 +16,7 @@ import java.util.concurrent.TimeUnit;
 /** A server process that runs the built classes. The test that starts it must close it. */
 public final class ServerProcess implements AutoCloseable {
 
-  private static final Duration TIMEOUT = Duration.ofSeconds(100);
+  private static final Duration TIMEOUT = Duration.ofMinutes(3);
 
   private final Process process;
   private final Path log;

@@ -1,7 +1,7 @@
 package io.holdfast.lock.redis.internal.admin;
 
 import static io.holdfast.lock.redis.testing.LateReplies.repeatUntil;
-import static java.util.concurrent.TimeUnit.SECONDS;
+import static java.util.concurrent.TimeUnit.MINUTES;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.lock.Lease;
@@ -14,6 +14,7 @@ import io.holdfast.lock.LockType;
 import io.holdfast.lock.redis.HazardPolicy;
 import io.holdfast.lock.redis.testing.RealCluster;
 import io.holdfast.lock.redis.testing.RedisContract;
+import io.holdfast.lock.redis.testing.RedisWarmUp;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -21,11 +22,13 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIf;
+import org.junit.jupiter.api.extension.ExtendWith;
 
 /** The list of all locks, and the holder in messages, on a cluster. */
 @DisplayName("[real] Locks of a cluster")
 @EnabledIf("io.holdfast.server.testing.RealRedis#isAvailable")
-@Timeout(value = 120, unit = SECONDS)
+@Timeout(value = 5, unit = MINUTES)
+@ExtendWith(RedisWarmUp.class)
 class ClusterLockListIT {
 
   private RealCluster cluster;

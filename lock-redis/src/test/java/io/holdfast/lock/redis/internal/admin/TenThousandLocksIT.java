@@ -1,6 +1,6 @@
 package io.holdfast.lock.redis.internal.admin;
 
-import static java.util.concurrent.TimeUnit.SECONDS;
+import static java.util.concurrent.TimeUnit.MINUTES;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -18,6 +18,7 @@ import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -25,6 +26,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Prints what a list of 10,000 locks costs, with few clients that have many locks and vice versa.
  */
 @Tag("slow")
+@Timeout(value = 15, unit = MINUTES)
 class TenThousandLocksIT extends ServerFixture {
 
   private static final int LOCKS = 10_000;
@@ -47,7 +49,7 @@ class TenThousandLocksIT extends ServerFixture {
       List<CompletableFuture<Lease>> acquisitions =
           IntStream.range(first, first + LOCKS / clients)
               .mapToObj(i -> holder.lock("order:%05d".formatted(i)).acquireAsync())
-              .map(stage -> stage.toCompletableFuture().orTimeout(30, SECONDS))
+              .map(stage -> stage.toCompletableFuture().orTimeout(2, MINUTES))
               .toList();
       acquisitions.forEach(lease -> leases.add(lease.join()));
     }
@@ -80,6 +82,7 @@ class TenThousandLocksIT extends ServerFixture {
   /** Repeats the list if clients of a busy machine have replied too late. */
   private static void awaitCompleteList(LockClient operator, int clients) {
     await()
+        .atMost(Duration.ofMinutes(3))
         .pollInSameThread()
         .pollDelay(Duration.ZERO)
         .until(

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.holdfast.lock.Lease;
 import io.holdfast.lock.LockClient;
 import io.holdfast.lock.redis.RedisLocks;
+import io.holdfast.lock.redis.testing.RedisWarmUp;
 import io.holdfast.server.embedded.ClusterTopology;
 import io.holdfast.server.embedded.InMemoryRedis;
 import io.holdfast.server.embedded.Topology;
@@ -21,9 +22,11 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 
 /** A cluster client has many connections, and only some of them are used for locks. */
 @DisplayName("[embedded]")
+@ExtendWith(RedisWarmUp.class)
 class OwnClusterClientIT {
 
   private final ClusterTopology cluster = Topology.cluster(3, 0, Duration.ofSeconds(60));

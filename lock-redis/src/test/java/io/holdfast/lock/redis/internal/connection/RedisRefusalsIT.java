@@ -93,7 +93,7 @@ class RedisRefusalsIT {
       awaitRenewal(held);
       assertThat(held.release()).isEqualTo(ReleaseResult.RELEASED);
       assertThat(handedOver.release()).isEqualTo(ReleaseResult.RELEASED);
-      assertThat(waiter.get(10, SECONDS).fencingToken()).isGreaterThan(handedOver.fencingToken());
+      assertThat(waiter.get(20, SECONDS).fencingToken()).isGreaterThan(handedOver.fencingToken());
     }
 
     // ---- failures from which a client recovers
@@ -134,7 +134,7 @@ class RedisRefusalsIT {
       Lease lease = connect().lock(NAME, RENEWED).acquire();
       replaceLockWithList();
 
-      LeaseEnd end = lease.ended().toCompletableFuture().get(10, SECONDS);
+      LeaseEnd end = lease.ended().toCompletableFuture().get(20, SECONDS);
 
       assertThat(end).isEqualTo(new LeaseEnd.Lost(LossReason.TAKEN_OVER));
     }
@@ -174,7 +174,7 @@ class RedisRefusalsIT {
       CompletableFuture<Lease> waiter = waiting(client);
       command("REPLICAOF", "NO", "ONE");
 
-      assertThat(waiter.get(10, SECONDS).isHeld()).isTrue();
+      assertThat(waiter.get(20, SECONDS).isHeld()).isTrue();
     }
 
     @Test

@@ -124,7 +124,7 @@ class ReportedFailuresIT extends ServerFixture {
         when(
             "the client does not trust the certificate",
             0,
-            test -> test.connectTo("rediss", test.tlsPort)),
+            test -> overTls("rediss://127.0.0.1:" + test.tlsPort).connect()),
         when(
             "the certificate is for another host",
             0,
@@ -394,13 +394,16 @@ class ReportedFailuresIT extends ServerFixture {
   }
 
   private void connectWithoutTls() {
-    trusting(uri("rediss", "")).connect();
+    trusting(uri("rediss", "")).connectTimeout(Duration.ofSeconds(5)).connect();
+  }
+
+  /** The first handshake of a JVM loads many classes. */
+  private static RedisLocks.Builder overTls(String uri) {
+    return RedisLocks.builder().uri(uri).connectTimeout(Duration.ofMinutes(1));
   }
 
   private RedisLocks.Builder trusting(String uri) {
-    return RedisLocks.builder()
-        .uri(uri)
-        .connectTimeout(Duration.ofSeconds(5))
+    return overTls(uri)
         .tls(
             SslOptions.builder()
                 .jdkSslProvider()

@@ -1,5 +1,6 @@
 package io.holdfast.lock.redis.internal.failover;
 
+import static java.util.concurrent.TimeUnit.MINUTES;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -10,6 +11,7 @@ import io.holdfast.lock.LockOptions;
 import io.holdfast.lock.ReleaseResult;
 import io.holdfast.lock.redis.RedisLocks;
 import io.holdfast.lock.redis.testing.RawRedis;
+import io.holdfast.lock.redis.testing.RedisWarmUp;
 import io.holdfast.server.embedded.ClusterTopology;
 import io.holdfast.server.embedded.InMemoryRedis;
 import io.holdfast.server.embedded.Topology;
@@ -21,10 +23,12 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
 
 /** A holder and a waiter while the cluster changes. */
 @DisplayName("[embedded] Cluster that changes")
-@Timeout(value = 120, unit = SECONDS)
+@Timeout(value = 5, unit = MINUTES)
+@ExtendWith(RedisWarmUp.class)
 class ClusterChangesIT {
 
   private static final String NAME = "job";

@@ -1,7 +1,7 @@
 package io.holdfast.lock.redis.internal.failover;
 
 import static io.holdfast.lock.redis.testing.ReplicatedServers.inTime;
-import static java.util.concurrent.TimeUnit.SECONDS;
+import static java.util.concurrent.TimeUnit.MINUTES;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.lock.Lease;
@@ -12,6 +12,7 @@ import io.holdfast.lock.redis.RedisLocks;
 import io.holdfast.lock.redis.internal.connection.Endpoint;
 import io.holdfast.lock.redis.testing.RawRedis;
 import io.holdfast.lock.redis.testing.RealCluster;
+import io.holdfast.lock.redis.testing.RedisWarmUp;
 import io.holdfast.lock.redis.testing.ReplicatedServers;
 import io.holdfast.server.testing.RealRedis;
 import io.lettuce.core.RedisClient;
@@ -28,11 +29,13 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIf;
+import org.junit.jupiter.api.extension.ExtendWith;
 
 /** A client that starts while another server becomes the master. */
 @DisplayName("[real] connect")
 @EnabledIf("io.holdfast.server.testing.RealRedis#isAvailable")
-@Timeout(value = 120, unit = SECONDS)
+@Timeout(value = 5, unit = MINUTES)
+@ExtendWith(RedisWarmUp.class)
 class ConnectDuringFailoverIT {
 
   private static final LockOptions PATIENT =

@@ -2,6 +2,7 @@ package io.holdfast.lock.redis.internal.failover;
 
 import static io.holdfast.lock.redis.testing.ReplicatedServers.inTime;
 import static io.holdfast.lock.testkit.RealTime.awaitRenewal;
+import static java.util.concurrent.TimeUnit.MINUTES;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -30,7 +31,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Semaphores, read-write locks, elections and retained locks when a replica becomes the master. */
 @DisplayName("[real]")
 @EnabledIf("io.holdfast.server.testing.RealRedis#isAvailable")
-@Timeout(value = 120, unit = SECONDS)
+@Timeout(value = 5, unit = MINUTES)
 @Tag("slow")
 class KindsFailoverIT extends MovingMasterFixture {
 

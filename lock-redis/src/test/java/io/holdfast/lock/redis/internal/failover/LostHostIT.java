@@ -1,7 +1,7 @@
 package io.holdfast.lock.redis.internal.failover;
 
 import static io.holdfast.lock.redis.testing.ReplicatedServers.inTime;
-import static java.util.concurrent.TimeUnit.SECONDS;
+import static java.util.concurrent.TimeUnit.MINUTES;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.lock.Lease;
@@ -11,6 +11,7 @@ import io.holdfast.lock.LockOptions;
 import io.holdfast.lock.redis.HazardPolicy;
 import io.holdfast.lock.redis.RedisLocks;
 import io.holdfast.lock.redis.testing.RawRedis;
+import io.holdfast.lock.redis.testing.RedisWarmUp;
 import io.holdfast.server.testing.RealRedis;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIf;
+import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
  * The master's host vanishes: every packet to it and from it is dropped. The host is a network
@@ -32,7 +34,8 @@ import org.junit.jupiter.api.condition.EnabledIf;
 @DisplayName("[real] Sentinel")
 @Tag("failover")
 @EnabledIf("canCreateHosts")
-@Timeout(value = 120, unit = SECONDS)
+@Timeout(value = 5, unit = MINUTES)
+@ExtendWith(RedisWarmUp.class)
 class LostHostIT {
 
   private static final String HOST = "holdfast-lost-host";

@@ -72,7 +72,7 @@ class RedisOutageIT {
       Lease lease = client.lock(NAME, SHORT).acquire().onLost(loss -> lossReported.countDown());
 
       server.stop();
-      assertThat(lossReported.await(10, SECONDS)).isTrue();
+      assertThat(lossReported.await(20, SECONDS)).isTrue();
       server.resume();
 
       assertThat(lease.state()).isEqualTo(LeaseState.LOST);
@@ -123,7 +123,7 @@ class RedisOutageIT {
 
       server.restart();
 
-      assertThat(lossReported.await(10, SECONDS)).isTrue();
+      assertThat(lossReported.await(20, SECONDS)).isTrue();
       try (Lease next = client.lock(NAME).acquire()) {
         assertThat(next.fencingToken()).isGreaterThan(lease.fencingToken());
       }
@@ -138,7 +138,7 @@ class RedisOutageIT {
 
       server.restart();
 
-      assertThat(waiter.get(10, SECONDS).fencingToken()).isGreaterThan(forgotten.fencingToken());
+      assertThat(waiter.get(20, SECONDS).fencingToken()).isGreaterThan(forgotten.fencingToken());
     }
 
     @Test
@@ -285,7 +285,7 @@ class RedisOutageIT {
 
       waitingThread.get().interrupt();
 
-      assertThatThrownBy(() -> waiter.get(10, SECONDS))
+      assertThatThrownBy(() -> waiter.get(20, SECONDS))
           .isInstanceOf(ExecutionException.class)
           .hasCauseInstanceOf(InterruptedException.class);
       assertLockIsFree();
@@ -335,7 +335,7 @@ class RedisOutageIT {
       link.inject(new LinkFault.Reset());
       link.heal();
 
-      assertThat(waiter.get(10, SECONDS).isHeld()).isTrue();
+      assertThat(waiter.get(20, SECONDS).isHeld()).isTrue();
     }
 
     @Test

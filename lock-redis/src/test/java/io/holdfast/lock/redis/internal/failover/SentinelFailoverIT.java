@@ -1,5 +1,6 @@
 package io.holdfast.lock.redis.internal.failover;
 
+import static java.util.concurrent.TimeUnit.MINUTES;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -14,6 +15,7 @@ import io.holdfast.lock.ReleaseResult;
 import io.holdfast.lock.redis.testing.LogWarnings;
 import io.holdfast.lock.redis.testing.RawRedis;
 import io.holdfast.lock.redis.testing.RedisContract;
+import io.holdfast.lock.redis.testing.RedisWarmUp;
 import io.holdfast.server.testing.RealRedis;
 import io.lettuce.core.RedisClient;
 import io.lettuce.core.RedisURI;
@@ -28,11 +30,13 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIf;
+import org.junit.jupiter.api.extension.ExtendWith;
 
 /** A master that fails, and the replica that real Sentinels promote. */
 @DisplayName("[real] Sentinel")
 @EnabledIf("io.holdfast.server.testing.RealRedis#isAvailable")
-@Timeout(value = 120, unit = SECONDS)
+@Timeout(value = 5, unit = MINUTES)
+@ExtendWith(RedisWarmUp.class)
 class SentinelFailoverIT {
 
   private static final String NAME = "job";
@@ -70,7 +74,7 @@ class SentinelFailoverIT {
   }
 
   private static ConditionFactory inTime() {
-    return await().atMost(Duration.ofSeconds(30));
+    return await().atMost(Duration.ofMinutes(1));
   }
 
   private String atReplica(String... words) {

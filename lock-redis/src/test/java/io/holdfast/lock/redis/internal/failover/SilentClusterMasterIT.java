@@ -1,6 +1,7 @@
 package io.holdfast.lock.redis.internal.failover;
 
 import static io.holdfast.lock.redis.testing.ReplicatedServers.inTime;
+import static java.util.concurrent.TimeUnit.MINUTES;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -11,6 +12,7 @@ import io.holdfast.lock.LockOptions;
 import io.holdfast.lock.redis.HazardPolicy;
 import io.holdfast.lock.redis.RedisLocks;
 import io.holdfast.lock.redis.testing.RealCluster;
+import io.holdfast.lock.redis.testing.RedisWarmUp;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
@@ -18,11 +20,13 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIf;
+import org.junit.jupiter.api.extension.ExtendWith;
 
 /** A cluster master hangs: its connections stay open, and its replica replaces it. */
 @DisplayName("[real] Cluster")
 @EnabledIf("io.holdfast.server.testing.RealRedis#isAvailable")
-@Timeout(value = 120, unit = SECONDS)
+@Timeout(value = 5, unit = MINUTES)
+@ExtendWith(RedisWarmUp.class)
 class SilentClusterMasterIT {
 
   private static final String NAME = "job";

@@ -1,7 +1,7 @@
 package io.holdfast.lock.redis.internal.failover;
 
 import static io.holdfast.lock.redis.testing.ReplicatedServers.inTime;
-import static java.util.concurrent.TimeUnit.SECONDS;
+import static java.util.concurrent.TimeUnit.MINUTES;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.lock.Lease;
@@ -14,6 +14,7 @@ import io.holdfast.lock.redis.testing.MovingMasterFixture;
 import io.holdfast.lock.redis.testing.RawRedis;
 import io.holdfast.lock.redis.testing.RealCluster;
 import io.holdfast.lock.redis.testing.RedisContract;
+import io.holdfast.lock.redis.testing.RedisWarmUp;
 import io.holdfast.server.testing.FreePort;
 import io.holdfast.server.testing.RealRedis;
 import io.lettuce.core.RedisClient;
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIf;
+import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
  * A cluster with a single master, given as a plain URI: MemoryDB and small ElastiCache clusters
@@ -32,7 +34,8 @@ import org.junit.jupiter.api.condition.EnabledIf;
  */
 @DisplayName("[real] cluster with one shard")
 @EnabledIf("io.holdfast.server.testing.RealRedis#isAvailable")
-@Timeout(value = 60, unit = SECONDS)
+@Timeout(value = 5, unit = MINUTES)
+@ExtendWith(RedisWarmUp.class)
 class SingleShardClusterIT {
 
   private static final String NAME = "job";

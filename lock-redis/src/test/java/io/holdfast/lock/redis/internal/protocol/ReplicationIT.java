@@ -1,5 +1,6 @@
 package io.holdfast.lock.redis.internal.protocol;
 
+import static java.util.concurrent.TimeUnit.MINUTES;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -18,6 +19,7 @@ import io.holdfast.lock.redis.RedisLocks;
 import io.holdfast.lock.redis.internal.script.ClusterSlots;
 import io.holdfast.lock.redis.testing.RawRedis;
 import io.holdfast.lock.redis.testing.RedisContract;
+import io.holdfast.lock.redis.testing.RedisWarmUp;
 import io.holdfast.lock.redis.testing.ServerFixture;
 import io.holdfast.lock.redis.testing.TestServer;
 import io.holdfast.server.embedded.InMemoryRedis;
@@ -34,8 +36,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIf;
+import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Grants that replicas must acknowledge. */
+@ExtendWith(RedisWarmUp.class)
 class ReplicationIT {
 
   private static final Duration TIMEOUT = Duration.ofMillis(200);
@@ -236,7 +240,7 @@ class ReplicationIT {
   }
 
   @Test
-  @Timeout(value = 60, unit = SECONDS)
+  @Timeout(value = 5, unit = MINUTES)
   void acknowledgedLock_survivesFailoverToThatReplica() throws Exception {
     try (Topology topology = Topology.primaryWithReplicas(1);
         LockClient client =
@@ -258,7 +262,7 @@ class ReplicationIT {
   @Nested
   @DisplayName("[real] Cluster")
   @EnabledIf("io.holdfast.server.testing.RealRedis#isAvailable")
-  @Timeout(value = 60, unit = SECONDS)
+  @Timeout(value = 5, unit = MINUTES)
   class Cluster {
 
     /** The first of two masters has a replica, the second has none. */

@@ -5,16 +5,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.holdfast.lock.LockClient;
 import io.holdfast.lock.redis.RedisLocks;
 import io.holdfast.lock.redis.testing.LogWarnings;
+import io.holdfast.lock.redis.testing.RedisWarmUp;
 import io.holdfast.server.embedded.ClusterTopology;
 import io.holdfast.server.embedded.Topology;
 import java.time.Duration;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 
 /** A cluster whose masters have different clocks. */
 @DisplayName("[embedded]")
 @Tag("slow")
+@ExtendWith(RedisWarmUp.class)
 class ClusterClocksIT {
 
   @Test

@@ -8,17 +8,20 @@ import io.holdfast.lock.redis.HazardPolicy;
 import io.holdfast.lock.redis.RedisLocks;
 import io.holdfast.lock.redis.testing.LogWarnings;
 import io.holdfast.lock.redis.testing.RealCluster;
+import io.holdfast.lock.redis.testing.RedisWarmUp;
 import io.holdfast.server.testing.WallClock;
 import java.time.Duration;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
+import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Clocks of a cluster's masters that differ, and one that is stepped. */
 @DisplayName("[real] Cluster")
 @Tag("failover")
 @EnabledIf("io.holdfast.server.testing.WallClock#isAvailable")
+@ExtendWith(RedisWarmUp.class)
 class RealClusterClocksIT {
 
   @Test

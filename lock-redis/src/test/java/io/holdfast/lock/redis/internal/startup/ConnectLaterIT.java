@@ -1,5 +1,6 @@
 package io.holdfast.lock.redis.internal.startup;
 
+import static java.util.concurrent.TimeUnit.MINUTES;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -18,6 +19,7 @@ import io.holdfast.lock.redis.internal.admin.HolderInMessageIT;
 import io.holdfast.lock.redis.internal.protocol.RedisBackend;
 import io.holdfast.lock.redis.testing.RawRedis;
 import io.holdfast.lock.redis.testing.RedisContract;
+import io.holdfast.lock.redis.testing.RedisWarmUp;
 import io.holdfast.lock.spi.BackendException;
 import io.holdfast.lock.spi.LockBackend;
 import io.holdfast.server.embedded.InMemoryRedis;
@@ -29,9 +31,11 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
 
 /** A client that is created while Redis is away, and connects later. */
-@Timeout(value = 120, unit = SECONDS)
+@Timeout(value = 5, unit = MINUTES)
+@ExtendWith(RedisWarmUp.class)
 class ConnectLaterIT {
 
   private static final LockOptions PATIENT =
@@ -85,7 +89,7 @@ class ConnectLaterIT {
   void operations_onceRedisIsThere_findAndReleaseLocksOfOtherClients() throws Exception {
     try (LockClient client = connect();
         InMemoryRedis redis = startRedis();
-        LockClient other = RedisLocks.builder().uri(redis.uri()).owner("billing").connect()) {
+        LockClient other = RedisContract.patient().uri(redis.uri()).owner("billing").connect()) {
       client.lock("connected", PATIENT).acquire().release();
       Lease held = other.readWriteLock("stock").writeLock().acquire();
       LockAdmin admin = client.admin();
@@ -103,7 +107,7 @@ class ConnectLaterIT {
     LockOptions brief = LockOptions.builder().waitTime(Duration.ofMillis(100)).build();
     try (LockClient client = connect();
         InMemoryRedis redis = startRedis();
-        LockClient other = RedisLocks.connect(redis.uri());
+        LockClient other = RedisContract.patient().uri(redis.uri()).connect();
         Lease held = other.lock("job").acquire()) {
       client.lock("connected", PATIENT).acquire().release();
 

@@ -1,6 +1,6 @@
 package io.holdfast.lock.redis.internal.startup;
 
-import static java.util.concurrent.TimeUnit.SECONDS;
+import static java.util.concurrent.TimeUnit.MINUTES;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -65,7 +65,7 @@ class HazardsIT {
   @Nested
   @DisplayName("[real] Cluster")
   @EnabledIf("io.holdfast.server.testing.RealRedis#isAvailable")
-  @Timeout(value = 60, unit = SECONDS)
+  @Timeout(value = 5, unit = MINUTES)
   class Cluster {
 
     @Test

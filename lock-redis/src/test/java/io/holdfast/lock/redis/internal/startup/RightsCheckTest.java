@@ -6,16 +6,19 @@ import static org.awaitility.Awaitility.await;
 import io.holdfast.lock.redis.Hazard;
 import io.holdfast.lock.redis.testing.ScriptedNode;
 import io.holdfast.lock.spi.BackendException;
+import io.holdfast.lock.testkit.BusyMachine;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
  * How failures of the check are handled. {@link ConnectFailuresIT} tests the permissions that a
  * real server reports.
  */
+@ExtendWith(BusyMachine.class)
 class RightsCheckTest {
 
   private final ScriptedNode node = new ScriptedNode(new ArrayList<>());

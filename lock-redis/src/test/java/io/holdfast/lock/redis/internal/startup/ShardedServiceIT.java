@@ -1,6 +1,7 @@
 package io.holdfast.lock.redis.internal.startup;
 
 import static io.holdfast.lock.testkit.RealTime.awaitRenewal;
+import static java.util.concurrent.TimeUnit.MINUTES;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -8,6 +9,7 @@ import io.holdfast.lock.Lease;
 import io.holdfast.lock.LockClient;
 import io.holdfast.lock.redis.HazardPolicy;
 import io.holdfast.lock.redis.testing.RedisContract;
+import io.holdfast.lock.redis.testing.RedisWarmUp;
 import io.holdfast.lock.redis.testing.ShardProxy;
 import io.holdfast.lock.testkit.RealTime;
 import io.holdfast.server.testing.RealRedisCluster;
@@ -20,11 +22,13 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIf;
+import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Several shards behind one address, which says in HELLO that it is a single server. */
 @DisplayName("[real] shards behind one address")
 @EnabledIf("io.holdfast.server.testing.RealRedis#isAvailable")
-@Timeout(value = 60, unit = SECONDS)
+@Timeout(value = 5, unit = MINUTES)
+@ExtendWith(RedisWarmUp.class)
 class ShardedServiceIT {
 
   private static final int ENOUGH_LOCKS_FOR_ALL_SHARDS = 10;

@@ -6,19 +6,23 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.holdfast.lock.Lease;
 import io.holdfast.lock.LockClient;
 import io.holdfast.lock.redis.RedisLocks;
+import io.holdfast.lock.redis.testing.RedisWarmUp;
 import io.holdfast.lock.spi.BackendException;
 import io.holdfast.server.embedded.TlsCertificate;
 import io.holdfast.server.testing.EitherServer;
 import io.holdfast.server.testing.EitherServer.Kind;
 import io.holdfast.server.testing.FreePort;
 import io.lettuce.core.SslOptions;
+import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
+import org.junit.jupiter.api.extension.ExtendWith;
 
 /** TLS with a certificate that is generated for the test. */
+@ExtendWith(RedisWarmUp.class)
 class TlsIT {
 
   /** The tests for both kinds of server. */
@@ -56,6 +60,7 @@ class TlsIT {
     private static RedisLocks.Builder trusting(TlsCertificate certificate, int port) {
       return RedisLocks.builder()
           .uri("rediss://127.0.0.1:" + port)
+          .connectTimeout(Duration.ofMinutes(1)) // The first handshake of a JVM loads many classes.
           .tls(
               SslOptions.builder()
                   .jdkSslProvider()
@@ -105,7 +110,11 @@ class TlsIT {
       TlsCertificate certificate = serverFor("127.0.0.1");
       int plainPort = server.port();
 
-      assertThatThrownBy(() -> trusting(certificate, plainPort).connect())
+      assertThatThrownBy(
+              () ->
+                  trusting(certificate, plainPort)
+                      .connectTimeout(RedisLocks.DEFAULT_CONNECT_TIMEOUT)
+                      .connect())
           .isInstanceOf(BackendException.class)
           .hasMessageStartingWith("Cannot connect the lock client: ")
           .hasMessageContaining("rediss://127.0.0.1:" + plainPort)

@@ -23,6 +23,7 @@ final class RedissonClients implements AutoCloseable {
         .useSingleServer()
         .setAddress("redis://127.0.0.1:" + port)
         .setTimeout(60_000) // The default would hardly outlast a pause.
+        .setConnectTimeout(60_000)
         .setConnectionMinimumIdleSize(2)
         .setConnectionPoolSize(8);
     client = Redisson.create(config);

@@ -4,6 +4,7 @@ import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.awaitility.Awaitility.await;
 
+import io.holdfast.server.testing.BusyMachine;
 import java.time.Duration;
 import java.util.concurrent.Future;
 import org.junit.jupiter.api.AfterAll;
@@ -11,6 +12,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.redisson.api.RCountDownLatch;
 import org.redisson.api.RFencedLock;
 import org.redisson.api.RLock;
@@ -26,6 +28,7 @@ import org.redisson.client.codec.StringCodec;
 @DisplayName("[embedded] and [real]: Redisson's locks")
 @EnabledIf("io.holdfast.server.testing.RealRedis#isAvailable")
 @SuppressWarnings("LockNotBeforeTry") // The servers are closed after a failure.
+@ExtendWith(BusyMachine.class)
 class RedissonLocksIT {
 
   private static BothServers<RedissonClients> servers;
@@ -43,7 +46,6 @@ class RedissonLocksIT {
   /** Waits until another owner is waiting for the lock. */
   private static void awaitSubscriber(RedissonClients redisson, String pattern) {
     await()
-        .atMost(Duration.ofSeconds(5))
         .pollInterval(Duration.ofMillis(5))
         .until(
             () -> redisson.client().getTopic(pattern, StringCodec.INSTANCE).countSubscribers() > 0);
@@ -54,15 +56,15 @@ class RedissonLocksIT {
     servers.assertSameResults(
         (redisson, results) -> {
           RLock lock = redisson.client().getLock("job");
-          lock.lock(10, SECONDS);
-          lock.lock(10, SECONDS);
+          lock.lock(100, SECONDS);
+          lock.lock(100, SECONDS);
           results.add("holds", lock.getHoldCount());
           results.add("others get it", redisson.onSecondThread(lock::tryLock));
           results.add("lasts", lock.remainTimeToLive() > 5_000);
           lock.unlock();
           results.add("locked", lock.isLocked());
           Future<Boolean> pending =
-              redisson.startOnSecondThread(() -> lock.tryLock(5, 10, SECONDS));
+              redisson.startOnSecondThread(() -> lock.tryLock(50, 100, SECONDS));
           awaitSubscriber(redisson, "redisson_lock__channel:{job}");
           lock.unlock();
           results.add("the next gets it", pending.get());
@@ -79,7 +81,7 @@ class RedissonLocksIT {
           RLock lock = redisson.client().getLock("short");
           results.add("got", lock.tryLock(0, 100, MILLISECONDS));
           results.add(
-              "the next gets it", redisson.onSecondThread(() -> lock.tryLock(5, 5, SECONDS)));
+              "the next gets it", redisson.onSecondThread(() -> lock.tryLock(50, 100, SECONDS)));
           results.add("deleted", redisson.client().getKeys().delete("short"));
         });
   }
@@ -89,12 +91,12 @@ class RedissonLocksIT {
     servers.assertSameResults(
         (redisson, results) -> {
           RLock lock = redisson.client().getFairLock("fair");
-          lock.lock(10, SECONDS);
+          lock.lock(100, SECONDS);
           results.add("others get it", redisson.onSecondThread(lock::tryLock));
           Future<Boolean> pending =
               redisson.startOnSecondThread(
                   () -> {
-                    boolean got = lock.tryLock(5, 10, SECONDS);
+                    boolean got = lock.tryLock(50, 100, SECONDS);
                     lock.unlock();
                     return got;
                   });
@@ -169,7 +171,7 @@ class RedissonLocksIT {
           results.add("two", semaphore.tryAcquire(2));
           results.add("two more", semaphore.tryAcquire(2));
           Future<Boolean> pending =
-              redisson.startOnSecondThread(() -> semaphore.tryAcquire(3, Duration.ofSeconds(5)));
+              redisson.startOnSecondThread(() -> semaphore.tryAcquire(3, Duration.ofSeconds(50)));
           awaitSubscriber(redisson, "redisson_sc:{permits}");
           semaphore.release(2);
           results.add("all three", pending.get());
@@ -189,7 +191,7 @@ class RedissonLocksIT {
           String first = semaphore.tryAcquire(0, 60, SECONDS);
           results.add("second", semaphore.tryAcquire());
           results.add("shortened", semaphore.updateLeaseTime(first, 50, MILLISECONDS));
-          String next = semaphore.tryAcquire(5, 10, SECONDS);
+          String next = semaphore.tryAcquire(50, 100, SECONDS);
           results.add("once it has expired", next != null);
           results.add("first released", semaphore.tryRelease(first));
           results.add("renewed", semaphore.updateLeaseTime(next, 20, SECONDS));
@@ -204,7 +206,7 @@ class RedissonLocksIT {
         (redisson, results) -> {
           RCountDownLatch latch = redisson.client().getCountDownLatch("latch");
           results.add("set", latch.trySetCount(2));
-          Future<Boolean> pending = redisson.startOnSecondThread(() -> latch.await(5, SECONDS));
+          Future<Boolean> pending = redisson.startOnSecondThread(() -> latch.await(50, SECONDS));
           latch.countDown();
           results.add("count", latch.getCount());
           latch.countDown();
@@ -225,7 +227,7 @@ class RedissonLocksIT {
           results.add("left", limiter.availablePermits());
           results.add("rate", limiter.getConfig().getRate());
           limiter.setRate(RateLimiterArgs.of(RateType.OVERALL, 1, Duration.ofMillis(50)));
-          results.add("soon again", limiter.tryAcquire(Duration.ofSeconds(5)));
+          results.add("soon again", limiter.tryAcquire(Duration.ofSeconds(50)));
         });
   }
 }

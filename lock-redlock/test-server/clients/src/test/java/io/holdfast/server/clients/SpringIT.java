@@ -2,6 +2,7 @@ package io.holdfast.server.clients;
 
 import static org.awaitility.Awaitility.await;
 
+import io.holdfast.server.testing.BusyMachine;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.springframework.cache.Cache;
 import org.springframework.data.domain.Range;
 import org.springframework.data.geo.Distance;
@@ -51,6 +53,7 @@ import org.springframework.session.data.redis.RedisIndexedSessionRepository;
 /** Repositories, templates and caches of Spring Data, and Spring Session. */
 @DisplayName("[embedded] and [real]: Spring")
 @EnabledIf("io.holdfast.server.testing.RealRedis#isAvailable")
+@ExtendWith(BusyMachine.class)
 class SpringIT {
 
   private static final Point PALERMO = new Point(13.361389, 38.115556);
@@ -189,7 +192,7 @@ class SpringIT {
           container.addMessageListener(
               (message, pattern) -> messages.add(message.toString()), new ChannelTopic("news"));
           results.add("told", redis.convertAndSend("news", "hello"));
-          results.add("heard", messages.poll(5, TimeUnit.SECONDS));
+          results.add("heard", messages.poll(1, TimeUnit.MINUTES));
           container.destroy();
         });
   }

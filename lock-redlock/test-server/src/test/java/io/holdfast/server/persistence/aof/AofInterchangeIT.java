@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.holdfast.server.embedded.InMemoryRedis;
+import io.holdfast.server.testing.BusyMachine;
 import io.holdfast.server.testing.RealRedis;
 import io.holdfast.server.testing.RespClient;
 import java.io.IOException;
@@ -14,6 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.condition.EnabledIf;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -21,6 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Embedded and real servers load each other's append-only files with the same dataset. */
 @EnabledIf("io.holdfast.server.testing.RealRedis#isVersion70")
+@ExtendWith(BusyMachine.class)
 class AofInterchangeIT {
 
   /** Kinds of append-only files. */

@@ -32,7 +32,7 @@ class StackProviderTest {
   }
 
   private void awaitAllEnded() {
-    await().atMost(Duration.ofSeconds(10)).until(() -> threads.stream().noneMatch(Thread::isAlive));
+    await().atMost(Duration.ofMinutes(1)).until(() -> threads.stream().noneMatch(Thread::isAlive));
   }
 
   @Test
@@ -139,7 +139,7 @@ class StackProviderTest {
       suspend.call();
 
       await()
-          .atMost(Duration.ofSeconds(10))
+          .atMost(Duration.ofMinutes(1))
           .until(
               () -> {
                 System.gc();

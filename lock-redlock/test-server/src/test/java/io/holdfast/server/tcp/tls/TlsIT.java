@@ -130,7 +130,7 @@ class TlsIT {
       for (int i = 0; i < count; i++) {
         assertThat(client.reply()).endsWith("\r\n" + i + value + "\r\n");
       }
-      requests.get(10, TimeUnit.SECONDS);
+      requests.get(1, TimeUnit.MINUTES);
     }
   }
 
