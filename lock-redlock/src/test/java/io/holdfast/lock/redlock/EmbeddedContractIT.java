@@ -30,7 +30,6 @@ class EmbeddedContractIT {
 
   @Nested
   @DisplayName("[embedded] on three masters")
-  @Tag("slow")
   class OnThree extends OnMasters {
 
     @Override
@@ -41,6 +40,7 @@ class EmbeddedContractIT {
 
   @Nested
   @DisplayName("[embedded] on five masters")
+  @Tag("slow")
   class OnFive extends OnMasters {
 
     @Override

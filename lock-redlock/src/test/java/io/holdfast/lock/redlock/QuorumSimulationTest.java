@@ -15,6 +15,7 @@ import java.util.function.IntConsumer;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -189,6 +190,7 @@ class QuorumSimulationTest {
    * holders.
    */
   @Test
+  @Tag("slow")
   void lock_ifRestartedMastersVoteImmediately_isNotExclusive() {
     List<String> violations = new ArrayList<>();
     for (long seed = 1; violations.isEmpty() && seed <= 60; seed++) {

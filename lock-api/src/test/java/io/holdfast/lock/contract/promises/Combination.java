@@ -3,8 +3,10 @@ package io.holdfast.lock.contract.promises;
 import io.holdfast.lock.LockOptions;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 
 /**
  * A test case: one promise, for one kind of lock, one way of being granted and one set of options.
@@ -27,6 +29,29 @@ record Combination(Promise promise, LockType lockType, GrantPath grantPath, Vari
       }
     }
     return all;
+  }
+
+  /**
+   * Returns combinations in which every valid pair of values occurs at least once, and every way to
+   * get each kind of lock with each set of options.
+   */
+  static List<Combination> sample() {
+    Set<List<Object>> seen = new HashSet<>();
+    List<Combination> sample = new ArrayList<>();
+    for (Combination one : all()) {
+      if (seen.addAll(one.aspects())) {
+        sample.add(one);
+      }
+    }
+    return sample;
+  }
+
+  private List<List<Object>> aspects() {
+    return List.of(
+        List.of(promise, lockType),
+        List.of(promise, grantPath),
+        List.of(promise, variant),
+        List.of(lockType, grantPath, variant));
   }
 
   private boolean isPossible() {

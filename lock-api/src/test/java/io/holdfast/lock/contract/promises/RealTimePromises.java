@@ -23,7 +23,8 @@ import org.junit.jupiter.api.TestFactory;
 
 /**
  * Checks every promise on a real deployment. The cases spend most of their time waiting, so they
- * all run concurrently, each on its own lock, and share three clients.
+ * all run concurrently, each on its own lock, and share three clients. Only the profile {@code all}
+ * runs every combination, as {@link PromisesTest} always does in virtual time.
  */
 public abstract class RealTimePromises {
 
@@ -47,7 +48,8 @@ public abstract class RealTimePromises {
     clients = Stream.generate(this::newClient).limit(3).toList();
     record Running(String name, Future<?> end) {}
     List<Running> all = new ArrayList<>();
-    for (Combination each : Combination.all()) {
+    for (Combination each :
+        Boolean.getBoolean("holdfast.all") ? Combination.all() : Combination.sample()) {
       Duration start = BETWEEN_STARTS.multipliedBy(all.size());
       all.add(new Running(each.toString(), threads.submit(() -> check(each, start))));
     }

@@ -175,6 +175,7 @@ class LauncherIT {
   }
 
   @Test
+  @Tag("slow")
   void signalsThatAJvmUses_arePassedOn() throws Exception {
     // Not a shell, which would unblock SIGQUIT by itself.
     folder.write(
@@ -206,6 +207,7 @@ class LauncherIT {
   }
 
   @Test
+  @Tag("slow")
   void ctrlC_endsAShellLoopAroundRun() throws Exception {
     // One process, because the command reports those that outlive the program.
     folder.write("job.sh", "echo $$ > pid; exec sleep 300");
@@ -220,6 +222,7 @@ class LauncherIT {
   }
 
   @Test
+  @Tag("slow")
   void ctrlC_endsAShellLoopAroundWatch() throws Exception {
     startUntil("lists", "for i in 1; do holdfast watch --json > lists; echo continued; done");
     folder.await("lists");
@@ -266,6 +269,7 @@ class LauncherIT {
   }
 
   @Test
+  @Tag("slow")
   void cacheFolder_thatCannotBeWritten_doesNoHarmAtATerminal() throws Exception {
     // Not even root can write there.
     Command.Result result = run("XDG_CACHE_HOME=/proc script -qec 'holdfast --version' </dev/null");

@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.holdfast.lock.redis.blocking.BlockingCallsRun.Situation;
 import io.holdfast.lock.redis.testing.RedisWarmUp;
 import io.holdfast.lock.redis.testing.TestServer;
+import io.holdfast.server.testing.Seeds;
+import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Timeout;
@@ -39,7 +41,17 @@ abstract class BlockingCallsContract {
   @EnumSource
   void everyCall_onEveryThread_behavesTheSame(Situation situation) throws Exception {
     try (BlockingCallsRun run = new BlockingCallsRun(situation, server.port())) {
-      assertThat(run.problems(kind -> true)).isEmpty();
+      assertThat(run.problems(kind -> isTested(situation, kind))).isEmpty();
     }
+  }
+
+  /**
+   * Without the profile {@code all}, threads that differ only in how they wait meet a held lock.
+   */
+  private static boolean isTested(Situation situation, String kind) {
+    return Seeds.isAll()
+        || situation == Situation.HELD_LOCK
+        || List.of(CallingThreads.APPLICATION, CallingThreads.INTERRUPTED, CallingThreads.IO)
+            .contains(kind);
   }
 }

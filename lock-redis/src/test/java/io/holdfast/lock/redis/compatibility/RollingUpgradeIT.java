@@ -9,6 +9,7 @@ import io.holdfast.lock.LockClient;
 import io.holdfast.lock.LockOptions;
 import io.holdfast.lock.redis.testing.ServerFixture;
 import io.holdfast.lock.redis.testing.TestServer;
+import io.holdfast.server.testing.Seeds;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -45,7 +46,7 @@ class RollingUpgradeIT {
 
   abstract static class RollingUpgrade extends ServerFixture {
 
-    private static final int LEASES_EACH = 100;
+    private static final int LEASES_EACH = Seeds.scaled(100);
     private static final int CLIENTS_OF_EACH_VERSION = 2;
 
     /** The wait time is longer than a slow machine needs for all leases of the other clients. */

@@ -2,6 +2,7 @@ package io.holdfast.server.bytes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.holdfast.server.testing.Seeds;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.SplittableRandom;
@@ -39,7 +40,7 @@ class LzfTest {
   void decompress_compressedText_returnsTheOriginal(long seed) {
     SplittableRandom random = new SplittableRandom(seed);
     Lzf lzf = new Lzf();
-    for (int i = 0; i < 2_000; i++) {
+    for (int i = 0; i < Seeds.scaled(2_000); i++) {
       byte[] text = repetitiveText(random);
 
       int size = lzf.compress(text, 0, text.length, text.length);

@@ -11,9 +11,11 @@ import io.lettuce.core.masterreplica.MasterReplica;
 import io.lettuce.core.masterreplica.StatefulRedisMasterReplicaConnection;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Lettuce discovers the replicas of an embedded primary and reads from them. */
+@Tag("slow")
 class LettuceReplicaIT {
 
   private Topology topology;

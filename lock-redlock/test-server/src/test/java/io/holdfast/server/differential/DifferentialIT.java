@@ -33,7 +33,7 @@ class DifferentialIT {
 
   @TestFactory
   DynamicNode resp3() {
-    return SequenceTests.below("", sequence -> compare(sequence, 3));
+    return SequenceTests.sample(sequence -> compare(sequence, 3));
   }
 
   private static void compare(Sequence sequence, int protocol) {

@@ -3,6 +3,7 @@ package io.holdfast.server.differential;
 import static org.junit.jupiter.api.DynamicContainer.dynamicContainer;
 import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
+import io.holdfast.server.testing.Seeds;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URISyntaxException;
@@ -14,6 +15,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicNode;
 
@@ -30,23 +32,34 @@ final class SequenceTests {
    * for all.
    */
   static DynamicNode below(String directory, Consumer<Sequence> test) {
+    return below(directory, 1, test);
+  }
+
+  /** Creates tests for every fifth sequence of each file, or for all in the profile {@code all}. */
+  static DynamicNode sample(Consumer<Sequence> test) {
+    return below("", Seeds.isAll() ? 1 : 5, test);
+  }
+
+  private static DynamicNode below(String directory, int stride, Consumer<Sequence> test) {
     URL root = SequenceTests.class.getResource("/differential/" + directory);
     try {
-      return node(Path.of(Objects.requireNonNull(root, directory).toURI()), test);
+      return node(Path.of(Objects.requireNonNull(root, directory).toURI()), stride, test);
     } catch (URISyntaxException e) {
       throw new IllegalArgumentException(directory, e);
     }
   }
 
-  private static DynamicNode node(Path path, Consumer<Sequence> test) {
+  private static DynamicNode node(Path path, int stride, Consumer<Sequence> test) {
     String name = path.getFileName().toString();
     if (!Files.isDirectory(path)) {
-      Stream<Sequence> sequences = PARSED.computeIfAbsent(path, Sequence::in).stream();
+      List<Sequence> all = PARSED.computeIfAbsent(path, Sequence::in);
+      Stream<Sequence> sequences =
+          IntStream.iterate(0, i -> i < all.size(), i -> i + stride).mapToObj(all::get);
       return dynamicContainer(
           name, path.toUri(), sequences.map(sequence -> test(name, sequence, test)));
     }
     try (Stream<Path> paths = Files.list(path)) {
-      List<DynamicNode> nodes = paths.sorted().map(child -> node(child, test)).toList();
+      List<DynamicNode> nodes = paths.sorted().map(child -> node(child, stride, test)).toList();
       return dynamicContainer(name, nodes);
     } catch (IOException e) {
       throw new UncheckedIOException(e);

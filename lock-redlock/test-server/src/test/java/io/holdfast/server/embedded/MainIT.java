@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -124,6 +125,7 @@ class MainIT {
   }
 
   @Test
+  @Tag("slow")
   void start_withUsersInConfigFile_theyCanAuthenticate() throws IOException {
     Path conf = conf("user default off\nuser ann on >secret ~app:* -@all +get\n");
     try (ServerProcess server = ServerProcess.start(dir, conf.toString(), "--port", port);
@@ -136,6 +138,7 @@ class MainIT {
   }
 
   @Test
+  @Tag("slow")
   void start_invalidUser_isFatal() throws IOException {
     Path conf = conf("user ann +nosuch\n");
     try (ServerProcess server = ServerProcess.start(dir, conf.toString(), "--port", port)) {
@@ -161,6 +164,7 @@ class MainIT {
   }
 
   @Test
+  @Tag("slow")
   void terminate_duringLoading_exitsImmediately() {
     try (InMemoryRedis before = InMemoryRedis.builder().config("dir", dir.toString()).start();
         RespClient client = RespClient.connect(before.port())) {
@@ -181,6 +185,7 @@ class MainIT {
   }
 
   @Test
+  @Tag("slow")
   void shutdown_exitsWithStatusZero() {
     try (ServerProcess server = ServerProcess.start(dir, "--port", port);
         RespClient client = ready(server)) {
@@ -191,6 +196,7 @@ class MainIT {
   }
 
   @Test
+  @Tag("slow")
   void replicaConnects_isLoggedLikeInRedis() {
     try (ServerProcess server =
             ServerProcess.start(dir, "--port", port, "--repl-diskless-sync", "no");
@@ -205,6 +211,7 @@ class MainIT {
   }
 
   @Test
+  @Tag("slow")
   void bgsaveChild_isKilled_saveFails() {
     try (ServerProcess server =
             ServerProcess.start(dir, "--port", port, "--rdb-key-save-delay", "60000000");
@@ -226,6 +233,7 @@ class MainIT {
   }
 
   @Test
+  @Tag("slow")
   void interrupt_twice_exitsImmediatelyWithoutSaving() throws IOException {
     String options = "--port " + port + " --rdb-key-save-delay 60000000 --save 1 1";
     try (ServerProcess server = ServerProcess.start(dir, options.split(" "));
@@ -318,6 +326,7 @@ class MainIT {
   }
 
   @Test
+  @Tag("slow")
   void start_invalidValue_isFatal() {
     try (ServerProcess server = ServerProcess.start(dir, "--maxmemory", "abc")) {
       assertThat(server.awaitExit()).isEqualTo(1);
@@ -327,6 +336,7 @@ class MainIT {
   }
 
   @Test
+  @Tag("slow")
   void start_missingFile_isFatal() {
     try (ServerProcess server = ServerProcess.start(dir, "none.conf")) {
       assertThat(server.awaitExit()).isEqualTo(1);
@@ -369,6 +379,7 @@ class MainIT {
   }
 
   @Test
+  @Tag("slow")
   void start_logLevelAndUnixSocket_areAsConfigured() {
     String options = "--port " + port + " --loglevel warning --unixsocket s.sock";
     String[] arguments = (options + " --unixsocketperm 700").split(" ", -1);
@@ -397,6 +408,7 @@ class MainIT {
   }
 
   @Test
+  @Tag("slow")
   void scriptLogLines_haveTheSymbolOfTheirLevel() {
     try (ServerProcess server = ServerProcess.start(dir, "--port", port, "--save", "");
         RespClient client = ready(server)) {
@@ -464,6 +476,7 @@ class MainIT {
   }
 
   @Test
+  @Tag("slow")
   void launcher_withJavaOptions_usesOnlyThose() throws Exception {
     ProcessBuilder launcher = new ProcessBuilder("bin/redis-server", "--version");
     launcher

@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.concurrent.Callable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
@@ -56,6 +57,7 @@ class SentinelTopologyIT {
   }
 
   @Test
+  @Tag("slow")
   void primary_isStopped_replicaIsPromoted() {
     InMemoryRedis former = topology.primary();
 

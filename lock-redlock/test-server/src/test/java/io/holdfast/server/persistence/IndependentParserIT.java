@@ -15,12 +15,14 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Checks the server's files with an independent parser. */
 @ExtendWith(BusyMachine.class)
+@Tag("slow")
 class IndependentParserIT {
 
   private static final String INCR_FILE = "appendonlydir/appendonly.aof.%d.incr.aof";

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.server.testing.EitherServer;
 import io.holdfast.server.testing.EitherServer.Kind;
+import io.holdfast.server.testing.Seeds;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -14,14 +15,18 @@ import org.junit.jupiter.params.provider.MethodSource;
 @EnabledIf("io.holdfast.server.testing.RealRedis#isAvailable")
 class ReplicationIT {
 
-  /** Returns the kinds of master and replica, and whether replication is diskless. */
+  /**
+   * Returns the kinds of master and replica, and whether replication is diskless. Without the
+   * profile {@code all}, each of these occurs once.
+   */
   static Stream<Arguments> pairs() {
     return Stream.of(
-        Arguments.of(Kind.EMBEDDED, Kind.REAL, "yes"),
-        Arguments.of(Kind.EMBEDDED, Kind.REAL, "no"),
-        Arguments.of(Kind.REAL, Kind.EMBEDDED, "yes"),
-        Arguments.of(Kind.REAL, Kind.EMBEDDED, "no"),
-        Arguments.of(Kind.EMBEDDED, Kind.EMBEDDED, "yes"));
+            Arguments.of(Kind.EMBEDDED, Kind.REAL, "yes"),
+            Arguments.of(Kind.REAL, Kind.EMBEDDED, "no"),
+            Arguments.of(Kind.EMBEDDED, Kind.REAL, "no"),
+            Arguments.of(Kind.REAL, Kind.EMBEDDED, "yes"),
+            Arguments.of(Kind.EMBEDDED, Kind.EMBEDDED, "yes"))
+        .limit(Seeds.isAll() ? Long.MAX_VALUE : 2);
   }
 
   @ParameterizedTest

@@ -12,6 +12,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -142,6 +143,7 @@ class LongScriptIT {
   @Nested
   @DisplayName("[real]")
   @EnabledIf("io.holdfast.server.testing.RealRedis#isAvailable")
+  @Tag("slow")
   class Real extends OnServer {
 
     private RealRedis server;

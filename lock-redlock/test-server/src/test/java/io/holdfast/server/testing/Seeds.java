@@ -15,11 +15,16 @@ public final class Seeds {
 
   private Seeds() {}
 
+  /** Returns whether the build has the profile {@code all}, in which tests omit no case. */
+  public static boolean isAll() {
+    return Boolean.getBoolean("holdfast.all");
+  }
+
   /**
    * Returns the given number in the profile {@code all}, and otherwise a fifth of it, rounded up.
    */
   public static int scaled(int count) {
-    return Boolean.getBoolean("holdfast.all") ? count : (count + 4) / 5;
+    return isAll() ? count : (count + 4) / 5;
   }
 
   /**

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.holdfast.server.bytes.Bytes;
+import io.holdfast.server.testing.Seeds;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -13,8 +14,10 @@ import java.util.NoSuchElementException;
 import java.util.Random;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class DictTest {
@@ -37,8 +40,12 @@ class DictTest {
     }
   }
 
+  static IntStream seeds() {
+    return IntStream.rangeClosed(1, Seeds.scaled(4));
+  }
+
   @ParameterizedTest
-  @ValueSource(ints = {1, 2, 3})
+  @MethodSource("seeds")
   void randomOperations_behaveLikeAMap(int seed) {
     Random random = new Random(seed);
     Map<Bytes, Item> model = new HashMap<>();
@@ -60,7 +67,7 @@ class DictTest {
   }
 
   @ParameterizedTest
-  @ValueSource(ints = {1, 2, 3, 4})
+  @MethodSource("seeds")
   void scan_tableGrows_visitsAllInitialKeys(int seed) {
     addUpTo(200);
 
@@ -89,7 +96,7 @@ class DictTest {
   }
 
   @ParameterizedTest
-  @ValueSource(ints = {1, 2, 3, 4})
+  @MethodSource("seeds")
   void scan_tableShrinks_visitsAllRemainingKeys(int seed) {
     addUpTo(5_000);
     int[] removed = {5_000};
@@ -107,7 +114,7 @@ class DictTest {
   }
 
   @ParameterizedTest
-  @ValueSource(ints = {1, 2, 3, 4})
+  @MethodSource("seeds")
   void scan_tableGrowsAndShrinks_visitsAllRemainingKeys(int seed) {
     addUpTo(1_000);
     int[] more = {1_000};

@@ -22,6 +22,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The holder in the message of a timeout. */
@@ -38,6 +39,7 @@ public class HolderInMessageIT {
 
   @Nested
   @DisplayName("[real]")
+  @Tag("slow")
   class Real extends Messages {
     @Override
     public TestServer start(String... config) {

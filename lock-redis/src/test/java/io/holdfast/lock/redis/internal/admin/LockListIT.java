@@ -31,6 +31,7 @@ import java.util.concurrent.Future;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The list of the locks of all clients. */
@@ -47,6 +48,7 @@ class LockListIT {
 
   @Nested
   @DisplayName("[real]")
+  @Tag("slow")
   class Real extends Lists {
     @Override
     public TestServer start(String... config) {

@@ -17,6 +17,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -54,6 +55,7 @@ import org.springframework.session.data.redis.RedisIndexedSessionRepository;
 @DisplayName("[embedded] and [real]: Spring")
 @EnabledIf("io.holdfast.server.testing.RealRedis#isAvailable")
 @ExtendWith(BusyMachine.class)
+@Tag("slow")
 class SpringIT {
 
   private static final Point PALERMO = new Point(13.361389, 38.115556);

@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -24,6 +25,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Embedded and real servers load each other's append-only files with the same dataset. */
 @EnabledIf("io.holdfast.server.testing.RealRedis#isVersion70")
 @ExtendWith(BusyMachine.class)
+@Tag("slow")
 class AofInterchangeIT {
 
   /** Kinds of append-only files. */
