@@ -39,6 +39,7 @@ public final class TimerQueue implements TimeSource {
 
   private static final long RETRY_DELAY_NANOS = Duration.ofMillis(200).toNanos();
   private static final int NOT_SCHEDULED = -1;
+  private static final int FOLLOWS = -2;
 
   /** A clock with a single system timer. It is set and stopped under the lock of the queue. */
   public interface Alarm {
@@ -268,6 +269,9 @@ public final class TimerQueue implements TimeSource {
   public abstract static class Timer {
     private long at;
     private int index = NOT_SCHEDULED;
+    // Its neighbours in a list of timers with the same time.
+    private @Nullable Timer previous;
+    private @Nullable Timer next;
 
     /** Runs when the timer is due. Must not block. */
     protected abstract void fire();
@@ -318,8 +322,18 @@ public final class TimerQueue implements TimeSource {
     }
   }
 
-  /** A binary heap ordered by time. Each timer stores its index. */
+  /**
+   * A binary heap ordered by time. Each timer stores its index.
+   *
+   * <p>Thousands of renewals have the same time. So a timer follows a recent one with its time in a
+   * list, of which only the first is in the heap. That takes constant time, and keeps their order.
+   */
   private static final class Heap {
+    private static final int RECENT_BITS = 4;
+
+    /** The last timers of some lists, by a hash of their time. */
+    private final @Nullable Timer[] recent = new Timer[1 << RECENT_BITS];
+
     private Timer[] timers = new Timer[16];
     private int size;
 
@@ -330,22 +344,54 @@ public final class TimerQueue implements TimeSource {
     void clear() {
       size = 0;
       Arrays.fill(timers, null);
+      Arrays.fill(recent, null);
     }
 
     void add(Timer timer) {
-      if (size == timers.length) {
-        timers = Arrays.copyOf(timers, size * 2);
+      Timer last = recent[slotOf(timer)];
+      if (last != null && last.at == timer.at) {
+        last.next = timer;
+        timer.previous = last;
+        timer.index = FOLLOWS;
+      } else {
+        if (size == timers.length) {
+          timers = Arrays.copyOf(timers, size * 2);
+        }
+        place(timer, size++);
+        up(timer);
       }
-      place(timer, size++);
-      up(timer);
+      recent[slotOf(timer)] = timer;
     }
 
     void remove(Timer timer) {
-      int hole = timer.index;
+      Timer previous = timer.previous;
+      Timer next = timer.next;
+      if (next != null) {
+        next.previous = previous;
+      } else if (recent[slotOf(timer)] == timer) {
+        recent[slotOf(timer)] = previous;
+      }
+      if (previous != null) {
+        previous.next = next;
+      } else if (next != null) {
+        place(next, timer.index);
+      } else {
+        fill(timer.index);
+      }
       timer.index = NOT_SCHEDULED;
+      timer.previous = null;
+      timer.next = null;
+    }
+
+    /** Multiplies by 2^64 divided by the golden ratio, because times are often round numbers. */
+    private static int slotOf(Timer timer) {
+      return (int) ((timer.at * 0x9E3779B97F4A7C15L) >>> (Long.SIZE - RECENT_BITS));
+    }
+
+    private void fill(int hole) {
       Timer last = timers[--size];
       timers[size] = null;
-      if (last != timer) {
+      if (hole < size) {
         place(last, hole);
         up(last);
         down(last);

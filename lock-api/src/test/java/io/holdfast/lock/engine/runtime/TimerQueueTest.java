@@ -42,6 +42,16 @@ class TimerQueueTest {
   }
 
   @Test
+  void timersOfOneTime_runInTheOrderInWhichTheyWereScheduled() {
+    List<String> names = List.of("a", "b", "c", "d", "e");
+    names.forEach(name -> timers.schedule(timers.newTimer(() -> log.add(name)), in(5)));
+
+    runtime.advance(Duration.ofMillis(5));
+
+    assertThat(log).containsExactly("a", "b", "c", "d", "e", "after");
+  }
+
+  @Test
   void timerThatThrowsAnError_doesNotStopOthers() {
     timers.schedule(
         timers.newTimer(
@@ -92,11 +102,10 @@ class TimerQueueTest {
     SplittableRandom random = new SplittableRandom(seed);
     Map<Integer, Long> due = new HashMap<>();
     List<TimerQueue.Timer> created = new ArrayList<>();
+    List<Map.Entry<Integer, Long>> fired = new ArrayList<>();
     for (int i = 0; i < 100; i++) {
       int number = i;
-      created.add(
-          timers.newTimer(
-              () -> assertThat(due.remove(number)).isNotNull().isEqualTo(runtime.nanoTime())));
+      created.add(timers.newTimer(() -> fired.add(Map.entry(number, runtime.nanoTime()))));
     }
     for (int step = 0; step < 5_000; step++) {
       int number = random.nextInt(100);
@@ -109,6 +118,8 @@ class TimerQueueTest {
         timers.schedule(created.get(number), at);
       }
       runtime.advance(Duration.ofMillis(random.nextInt(3)));
+      fired.forEach(timer -> assertThat(due.remove(timer.getKey())).isEqualTo(timer.getValue()));
+      fired.clear();
       assertThat(due.values()).allMatch(at -> at - runtime.nanoTime() > 0);
     }
   }
