@@ -35,6 +35,9 @@ final class RenewalSchedule {
   final LockOptions options;
   final Reuse reuse;
 
+  /** The lease time of the options less its drift, which the backend creates anew on each call. */
+  private final long usualValidityNanos;
+
   private volatile long validUntil;
   private volatile boolean isAtRisk;
   private volatile boolean isAbandoned;
@@ -53,13 +56,19 @@ final class RenewalSchedule {
     long sentAt = reply.validFromNanos();
     this.options = options;
     this.reuse = Reuse.of(options, reply);
-    this.validUntil = validUntil(backend, sentAt, options.leaseTime());
+    this.usualValidityNanos = validityNanos(backend, options.leaseTime());
+    this.validUntil = sentAt + usualValidityNanos;
     this.nextRequestAt = nextRenewalAt(sentAt, options.leaseTime());
     this.verifyFrom = sentAt;
   }
 
-  private static long validUntil(LockBackend backend, long confirmedAt, Duration leaseTime) {
-    return confirmedAt + leaseTime.toNanos() - backend.drift(leaseTime).toNanos();
+  private static long validityNanos(LockBackend backend, Duration leaseTime) {
+    return leaseTime.toNanos() - backend.drift(leaseTime).toNanos();
+  }
+
+  private long validUntil(LockBackend backend, long confirmedAt, Duration leaseTime) {
+    boolean isUsual = leaseTime.equals(options.leaseTime());
+    return confirmedAt + (isUsual ? usualValidityNanos : validityNanos(backend, leaseTime));
   }
 
   private static long nextRenewalAt(long confirmedAt, Duration leaseTime) {

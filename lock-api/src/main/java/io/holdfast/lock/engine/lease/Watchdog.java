@@ -37,7 +37,7 @@ final class Watchdog {
 
   private static final Logger LOG = LoggerFactory.getLogger("io.holdfast.lock.engine.Watchdog");
 
-  private static final int BATCHES_IN_FLIGHT = 4;
+  private static final int LEASES_IN_FLIGHT = 512;
   private static final int PART_OF_TIME_LEFT = 8;
 
   /** Neighbouring keys are faster for a server, which finds them in its processor's cache. */
@@ -112,7 +112,7 @@ final class Watchdog {
   }
 
   private boolean maySend(Batch batch) {
-    int limit = BATCHES_IN_FLIGHT * backend.renewalBatchSize();
+    int limit = Math.max(LEASES_IN_FLIGHT, backend.renewalBatchSize());
     return leasesInFlight.get() + batch.grants.size() <= limit
         || time.nanoTime() - batch.latest >= 0;
   }

@@ -301,12 +301,12 @@ class OverloadTest {
   @Test
   void burstOfRenewals_isSentAsRepliesArrive() {
     ScriptedBackend backend = manyLeasesThatAreDue();
-    assertThat(backend.batches).hasSize(4);
+    assertThat(backend.batches).hasSize(5);
 
     backend.batches.get(0).reply().complete(Collections.nCopies(100, RenewalReply.RENEWED));
     runtime.advance(Duration.ZERO);
 
-    assertThat(backend.batches).hasSize(5);
+    assertThat(backend.batches).hasSize(6);
   }
 
   @Test

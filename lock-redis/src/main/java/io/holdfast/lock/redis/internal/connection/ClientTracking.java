@@ -18,6 +18,7 @@ import io.lettuce.core.protocol.CommandType;
 import io.netty.buffer.ByteBuf;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.WeakHashMap;
 import java.util.concurrent.CompletableFuture;
@@ -58,6 +59,9 @@ final class ClientTracking {
   private final Set<Object> untracked =
       Collections.synchronizedSet(Collections.newSetFromMap(new WeakHashMap<>()));
 
+  /** The I/O thread of each connection, once it has handled a reply of {@link #read}. */
+  private final Map<Object, Thread> ioThreads = Collections.synchronizedMap(new WeakHashMap<>());
+
   ClientTracking(String server, KeyListener listener) {
     this.server = server;
     this.listener = listener;
@@ -86,6 +90,7 @@ final class ClientTracking {
 
   /** The connection was opened or reopened, so the server does not track its keys yet. */
   void connected(Object connection) {
+    ioThreads.remove(connection);
     tracked.remove(connection);
     untracked.remove(connection);
   }
@@ -152,19 +157,28 @@ final class ClientTracking {
    * @param keys all in one slot
    */
   CompletionStage<Long> read(StatefulRedisConnection<String, String> master, Words keys) {
-    // No command of another thread can get between three that the I/O thread of the connection
-    // sends. It runs this action, because the action is added before the command is sent.
+    if (ioThreads.get(master) == Thread.currentThread()) { // Usual after the reply to a renewal.
+      return readOnIoThread(master, keys);
+    }
+    // The I/O thread runs this action, because the action is added before the command is sent.
     AsyncCommand<String, String, String> onIoThread = tracking(OPT_IN);
     CompletionStage<Long> existing =
         onIoThread.thenCompose(
             done -> {
-              CompletionStage<String> off = switchTo(ALL_READS, master);
-              AsyncCommand<String, String, Long> reply = exists(keys);
-              master.dispatch(reply);
-              return switchTo(OPT_IN, master).thenCompose(on -> off).thenCompose(switched -> reply);
+              ioThreads.put(master, Thread.currentThread());
+              return readOnIoThread(master, keys);
             });
     master.dispatch(onIoThread);
     return existing;
+  }
+
+  /** No command of another thread can get between three that this thread sends. */
+  private CompletionStage<Long> readOnIoThread(
+      StatefulRedisConnection<String, String> master, Words keys) {
+    CompletionStage<String> off = switchTo(ALL_READS, master);
+    AsyncCommand<String, String, Long> reply = exists(keys);
+    master.dispatch(reply);
+    return switchTo(OPT_IN, master).thenCompose(on -> off).thenCompose(switched -> reply);
   }
 
   private static AsyncCommand<String, String, Long> exists(Words keys) {

@@ -66,10 +66,10 @@ public final class RedisBackend implements LockBackend {
   private static final Logger LOG = LoggerFactory.getLogger("io.holdfast.lock.redis.RedisBackend");
 
   /**
-   * Redis needs about a microsecond for each renewal, so a batch of this size does not delay other
-   * clients.
+   * A batch of renewals delays the other clients of a Redis by about a millisecond. Smaller ones
+   * cost this client more CPU time.
    */
-  public static final int BATCH_SIZE = 128;
+  public static final int BATCH_SIZE = 256;
 
   private static final long ACQUIRED = 1;
   private static final long QUEUED = 2;

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.holdfast.lock.redis.internal.script.Words;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
+import java.util.Arrays;
 import org.junit.jupiter.api.Test;
 
 class WordsTest {
@@ -18,6 +19,17 @@ class WordsTest {
     RespWriter.writeEach(out, words);
 
     assertThat(out.toString(UTF_8)).isEqualTo("$3\r\n<a>\r\n$9\r\n<größe>\r\n");
+  }
+
+  @Test
+  void writeEach_manyAndLongWords_writesTheSameAsOneByOne() {
+    Words many = new Words("{", new String[] {"x".repeat(1_500), "b".repeat(600) + "😀", ""}, "}");
+    ByteBuf oneByOne = Unpooled.buffer();
+    Arrays.stream(many.toArray()).forEach(word -> RespWriter.write(oneByOne, word));
+
+    RespWriter.writeEach(out, many);
+
+    assertThat(out).isEqualTo(oneByOne);
   }
 
   @Test

@@ -60,7 +60,7 @@ class CommandCountIT {
     @Test
     void close_releasesLocksInBatches_andHandsThemOver() throws Exception {
       LockClient client = warm();
-      for (int i = 0; i < 250; i++) {
+      for (int i = 0; i < RedisBackend.BATCH_SIZE + 10; i++) {
         acquire(client, "held:" + i);
       }
       CompletableFuture<Lease> waiter =
