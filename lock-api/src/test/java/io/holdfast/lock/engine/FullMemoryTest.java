@@ -285,6 +285,40 @@ class FullMemoryTest {
   }
 
   @Test
+  void releaseWithTheRequestOfAWaiter_stillEnds() {
+    tryEveryUse(
+        use -> {
+          Run run = new Run();
+          Lease lease =
+              run.virtual.granted(run.client.lock("job").acquireAsync().toCompletableFuture());
+          run.client.lock("job").acquireAsync().thenAccept(Lease::releaseAsync);
+          List<CompletableFuture<?>> results = new ArrayList<>();
+
+          boolean hasFailed =
+              run.fails(use, () -> results.add(lease.releaseAsync().toCompletableFuture()));
+          run.virtual.advance(Duration.ofSeconds(60));
+
+          assertThat(results).as("after use %s", use).allMatch(CompletableFuture::isDone);
+          return hasFailed;
+        });
+  }
+
+  @Test
+  void latchWaitThatThrows_leavesNoWaiter() {
+    tryEveryUse(
+        use -> {
+          Run run = new Run();
+
+          boolean hasFailed =
+              run.fails(use, () -> run.client.latch("start", 2).awaitAsync(Duration.ofSeconds(1)));
+          run.virtual.advance(Duration.ofSeconds(60));
+
+          assertThat(run.virtual.pending()).as("timers after use %s", use).isZero();
+          return hasFailed;
+        });
+  }
+
+  @Test
   void release_isStillRetried() {
     tryEveryUse(
         use -> {

@@ -216,16 +216,21 @@ public final class Grant extends TimerQueue.Timer {
     lock.on(
         after -> {
           if (!isInUse(after)) {
-            if (isHeld()) { // The event that ended its holder has failed.
-              end(false, after);
-              lock.requestForNextWaiter(after);
-            }
+            endIfLeftBehind(after);
             after.add(holder()::repeatNotification);
 
           } else {
             updateTimer(after);
           }
         });
+  }
+
+  /** Called if it is not in use. It is still held if the event that ended its holder has failed. */
+  private void endIfLeftBehind(Actions after) {
+    if (isHeld()) {
+      end(false, after);
+      lock.requestForNextWaiter(after);
+    }
   }
 
   private boolean isRenewalDue() {
@@ -243,7 +248,11 @@ public final class Grant extends TimerQueue.Timer {
    */
   @Nullable Duration beginRenewal(long now, Actions after) {
     updateTimer(after);
-    if (!isInUse(after) || !schedule.isRequestDue(now, holder().isLease())) {
+    if (!isInUse(after)) {
+      endIfLeftBehind(after);
+      return null;
+    }
+    if (!schedule.isRequestDue(now, holder().isLease())) {
       return null;
     }
     return schedule.beginRequest(engine().backend, now, holder().isLease(), after);
@@ -275,12 +284,16 @@ public final class Grant extends TimerQueue.Timer {
     after.add(
         () -> {
           engine().timers.cancel(this);
-          send.apply(releaseKey()) // No further lease changes the key.
+          engine()
+              .invoke(() -> send.apply(releaseKey())) // No further lease changes the key.
               .handle(
                   (reply, failure) -> {
-                    lock.on(next -> end(reply != null, next));
-                    pending.end();
-                    result.accept(resultOf(reply, failure));
+                    try {
+                      lock.on(next -> end(reply != null, next));
+                    } finally {
+                      pending.end();
+                      result.accept(resultOf(reply, failure));
+                    }
                     return null;
                   });
         });

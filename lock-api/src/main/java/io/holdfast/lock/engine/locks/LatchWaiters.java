@@ -46,8 +46,13 @@ final class LatchWaiters {
           .thenAccept(waiter::end);
       return waiter;
     }
-    add(waiter, backend);
-    waiter.endIn(waitTime);
+    try {
+      add(waiter, backend);
+      waiter.endIn(waitTime);
+    } catch (RuntimeException | Error e) {
+      waiter.cancel(); // Otherwise the latch would be polled for ever.
+      throw e;
+    }
     if (engine.closed) {
       waiter.end(LatchWaiters::closed);
     }
