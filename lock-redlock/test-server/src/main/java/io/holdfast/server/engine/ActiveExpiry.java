@@ -27,6 +27,10 @@ public final class ActiveExpiry implements KeyspaceListener {
 
   private static final long PERIOD_MILLIS = 100;
   private static final long LONGEST_REST_MILLIS = Duration.ofDays(1).toMillis();
+
+  /** No server runs for longer, and the nanoseconds of a timer overflow after 292 years. */
+  private static final long LONGEST_TIMER_MILLIS = Duration.ofDays(100 * 365).toMillis();
+
   private static final long NOT_SCHEDULED = Long.MAX_VALUE;
   private static final long LONGEST_CYCLE_NANOS = Duration.ofMillis(10).toNanos();
   private static final int SAMPLE_SIZE = 20;
@@ -92,7 +96,9 @@ public final class ActiveExpiry implements KeyspaceListener {
   /** Uses the clock, because the time of the keyspace stands still during a script. */
   private void whenOver(long atMillis, Runnable task) {
     long leftMillis = atMillis - host.wallMillis() + 1; // A key expires after this millisecond.
-    host.after(Duration.ofMillis(Math.max(0, leftMillis)), task);
+    if (leftMillis <= LONGEST_TIMER_MILLIS) {
+      host.after(Duration.ofMillis(Math.max(0, leftMillis)), task);
+    }
   }
 
   /** The master does not know the key, so it sends no deletion. */

@@ -102,6 +102,14 @@ class ExpiryTest {
   }
 
   @Test
+  void timedExpiry_atTheLastPossibleTime_isAccepted() {
+    VirtualClient client = new VirtualServer("holdfast-expiry", "timed").client();
+    client.line("SET k v");
+
+    assertThat(client.line("PEXPIREAT k " + Long.MAX_VALUE)).isEqualTo(":1\r\n");
+  }
+
+  @Test
   void timedExpiry_changedTtl_isRespected() {
     VirtualServer server = new VirtualServer("holdfast-expiry", "timed");
     VirtualClient client = server.client();
