@@ -2,7 +2,6 @@ package io.holdfast.lock.redlock;
 
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
-import com.tngtech.archunit.junit.ArchTag;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 import io.holdfast.lock.architecture.ArchitectureRules;
@@ -11,7 +10,6 @@ import io.holdfast.lock.architecture.ArchitectureRules;
 @AnalyzeClasses(
     packages = "io.holdfast.lock.redlock",
     importOptions = ImportOption.OnlyIncludeTests.class)
-@ArchTag("slow")
 class TestsArchitectureTest {
 
   @ArchTest static final ArchRule NO_SLEEP = ArchitectureRules.NO_SLEEP;

@@ -13,7 +13,6 @@ import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.properties.HasName;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
-import com.tngtech.archunit.junit.ArchTag;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.junit.ArchTests;
 import com.tngtech.archunit.lang.ArchRule;
@@ -32,7 +31,6 @@ import java.util.concurrent.Executors;
 @AnalyzeClasses(
     packages = ModuleLayers.SERVER,
     importOptions = ImportOption.DoNotIncludeTests.class)
-@ArchTag("slow")
 class ServerArchitectureTest {
 
   private static final String TCP = ModuleLayers.SERVER + ".tcp..";

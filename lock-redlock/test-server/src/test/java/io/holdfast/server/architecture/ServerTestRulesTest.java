@@ -6,7 +6,6 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noMethods;
 
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
-import com.tngtech.archunit.junit.ArchTag;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 import java.security.SecureRandom;
@@ -20,7 +19,6 @@ import org.junit.jupiter.api.Disabled;
 
 /** What the server's tests must not do. */
 @AnalyzeClasses(packages = ModuleLayers.SERVER, importOptions = ImportOption.OnlyIncludeTests.class)
-@ArchTag("slow")
 class ServerTestRulesTest {
 
   @ArchTest
