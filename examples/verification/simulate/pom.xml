@@ -92,7 +92,7 @@
       </properties>
     </profile>
     <profile>
-      <!-- All planted bugs, each compiled and searched for. The rarest ones take hours together. -->
+      <!-- All planted bugs, each compiled and searched for. -->
       <id>mutants</id>
       <properties>
         <excludedGroups>none</excludedGroups>

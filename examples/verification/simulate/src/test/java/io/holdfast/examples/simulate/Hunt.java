@@ -12,13 +12,15 @@ final class Hunt {
   /** Returns the number of schedules until the first violation, or zero if there was none. */
   static long schedulesToFind(boolean oneServer, long firstSeed, long maxSchedules) {
     for (long i = 0; i < maxSchedules; i++) {
-      Schedule schedule =
-          oneServer ? Schedule.ofOneServer(firstSeed + i) : Schedule.of(firstSeed + i, false);
-      if (!new World(schedule, false).run().violations().isEmpty()) {
+      if (!new World(schedule(oneServer, firstSeed + i), false).run().violations().isEmpty()) {
         return i + 1;
       }
     }
     return 0;
+  }
+
+  static Schedule schedule(boolean oneServer, long seed) {
+    return oneServer ? Schedule.ofOneServer(seed) : Schedule.of(seed, false);
   }
 
   /** Returns the output of the command line, followed by its exit status. */

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
@@ -13,14 +14,29 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Checks that the simulation finds every planted bug, and prints the number of schedules for each.
- * {@code -Dmutants.seed=N} sets the first seed.
+ * Checks that the simulation finds every planted bug, and prints the seed for each. {@code
+ * -Dmutants.seed=N} searches for all of them from that seed, also for the rare ones.
  */
 @Tag("mutants")
 class MutantsIT {
 
-  private static final long FIRST_SEED = Long.getLong("mutants.seed", 1);
+  private static final String SEED_PROPERTY = "mutants.seed";
+  private static final long FIRST_SEED = Long.getLong(SEED_PROPERTY, 1);
   private static final long MAX_SCHEDULES = 200_000;
+
+  /**
+   * The seeds at which the search has found the rare bugs, which takes hours. If a change of the
+   * engine or the simulation outdates one, the search runs again and prints its replacement.
+   */
+  private static final Map<String, Long> KNOWN_SEEDS =
+      Map.of(
+          "a node that lost a held lease is not locked again", 7_485L,
+          "the watchdog does not retry a failed renewal", 8_593L,
+          "a request after the wait time starts another request timeout", 20_356L,
+          "a release has another wait time than its acquisition", 58_104L,
+          "a lock is released only once after a request without a reply", 120_609L,
+          "a lease ignores that the time of its retained lock was shortened", 133_916L,
+          "the time limit of a recall is not set if another request follows", 177_567L);
 
   @TempDir private Path work;
 
@@ -32,11 +48,22 @@ class MutantsIT {
   @MethodSource("mutants")
   @Timeout(value = 3, unit = TimeUnit.HOURS) // All schedules on one server can take over an hour.
   void simulation_ofPlantedBug_findsViolation(Mutant mutant) throws IOException {
+    long seed = seedThatFinds(mutant);
+
+    System.out.printf("%-75s found by seed %s%n", mutant, seed);
+    assertThat(new World(Hunt.schedule(mutant.isOneServer(), seed), false).run().violations())
+        .as("violations without the bug")
+        .isEmpty();
+  }
+
+  private long seedThatFinds(Mutant mutant) throws IOException {
     Laboratory laboratory = new Laboratory(work);
-
+    Long known = System.getProperty(SEED_PROPERTY) == null ? KNOWN_SEEDS.get(mutant.name()) : null;
+    if (known != null && laboratory.schedulesToFind(mutant, known, 1) == 1) {
+      return known;
+    }
     long schedules = laboratory.schedulesToFind(mutant, FIRST_SEED, MAX_SCHEDULES);
-
-    System.out.printf("%-60s found after %6d schedules%n", mutant, schedules);
-    assertThat(schedules).isPositive();
+    assertThat(schedules).as("schedules until a violation").isPositive();
+    return FIRST_SEED + schedules - 1;
   }
 }
