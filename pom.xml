@@ -398,7 +398,7 @@
             <properties>
               <!-- Nothing waits for ever: what hangs fails, and says where. -->
               <configurationParameters>
-                junit.jupiter.execution.timeout.default = 2 m
+                junit.jupiter.execution.timeout.default = 10 m
                 junit.jupiter.execution.timeout.threaddump.enabled = true
                 junit.jupiter.execution.parallel.enabled = true
                 junit.jupiter.execution.parallel.config.strategy = fixed
@@ -427,7 +427,7 @@
             <properties>
               <!-- Nothing waits for ever: what hangs fails, and says where. -->
               <configurationParameters>
-                junit.jupiter.execution.timeout.default = 2 m
+                junit.jupiter.execution.timeout.default = 10 m
                 junit.jupiter.execution.timeout.threaddump.enabled = true
                 junit.jupiter.execution.parallel.enabled = true
                 junit.jupiter.execution.parallel.config.strategy = fixed

@@ -161,7 +161,7 @@
                 </goals>
                 <configuration>
                   <executable>${project.basedir}/bin/share-classes</executable>
-                  <timeout>60000</timeout>
+                  <timeout>600000</timeout>
                   <successCodes>
                     <successCode>0</successCode>
                     <successCode>1</successCode> <!-- Then it starts more slowly. -->

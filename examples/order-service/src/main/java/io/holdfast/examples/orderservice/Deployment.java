@@ -66,6 +66,7 @@ final class Deployment implements AutoCloseable {
                   "spring.datasource.url=" + warehouse.jdbcUrl(),
                   "holdfast.lock.redis.uri=" + redisUri,
                   "holdfast.lock.redis.request-timeout=10s", // Three JVMs share one machine.
+                  "holdfast.lock.redis.connect-timeout=1m",
                   "holdfast.lock.key-prefix=order-service",
                   "holdfast.lock.annotation.enabled=" + locks)));
     }

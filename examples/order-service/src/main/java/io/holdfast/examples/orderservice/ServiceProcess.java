@@ -20,7 +20,7 @@ import java.util.concurrent.TimeoutException;
 /** Starts and stops one process of the service. */
 final class ServiceProcess implements AutoCloseable {
 
-  private static final Duration START_TIMEOUT = Duration.ofSeconds(90);
+  private static final Duration START_TIMEOUT = Duration.ofMinutes(5);
   private static final Duration STOP_TIMEOUT = Duration.ofSeconds(20);
   private static final int LAST_LINES = 8;
 

@@ -66,7 +66,11 @@ final class Worker {
   }
 
   private static LockClient connect(String uri) {
-    return RedisLocks.builder().uri(uri).requestTimeout(REQUEST_TIMEOUT).connect();
+    return RedisLocks.builder()
+        .uri(uri)
+        .requestTimeout(REQUEST_TIMEOUT)
+        .connectTimeout(Duration.ofMinutes(1))
+        .connect();
   }
 
   private void perform(LockClient locks, Work work) throws IOException, InterruptedException {

@@ -23,8 +23,12 @@ class OrderLockTest {
     }
   }
 
-  // A build server can stall for longer than the default timeout of one second.
+  // A build server can stall for longer than the default timeouts.
   private static LockClient connect(InMemoryRedis redis) {
-    return RedisLocks.builder().uri(redis.uri()).requestTimeout(Duration.ofSeconds(10)).connect();
+    return RedisLocks.builder()
+        .uri(redis.uri())
+        .requestTimeout(Duration.ofSeconds(10))
+        .connectTimeout(Duration.ofMinutes(1))
+        .connect();
   }
 }
