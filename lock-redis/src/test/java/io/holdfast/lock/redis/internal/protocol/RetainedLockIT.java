@@ -316,7 +316,7 @@ class RetainedLockIT {
     @Test
     void close_releasesManyRetainedLocks_withFewCommands() throws Exception {
       LockClient client = connect();
-      for (int i = 0; i < 300; i++) {
+      for (int i = 0; i < RedisBackend.BATCH_SIZE + 10; i++) {
         client.lock(NAME + i, RETAINED).acquire().release();
       }
       recordCommands();
@@ -324,7 +324,7 @@ class RetainedLockIT {
       client.close();
 
       assertThat(command("KEYS", "holdfast:{*")).isEqualTo("*0\r\n");
-      assertThat(releasesRun()).isEqualTo(3);
+      assertThat(releasesRun()).isEqualTo(2);
     }
 
     @Test
