@@ -132,7 +132,7 @@ public interface Route extends AutoCloseable {
             () -> {
               try {
                 connected.complete(connect.get());
-              } catch (RuntimeException e) {
+              } catch (RuntimeException | Error e) {
                 connected.completeExceptionally(e);
               }
             },
