@@ -282,7 +282,8 @@ class DistributedJobTest {
             OfMono.class,
             "holdfast.lock.lease-time=90m",
             "holdfast.lock.shutdown.wait-for-holders=10ms");
-    ConfigurableApplicationContext other = start(OfMono.class);
+    ConfigurableApplicationContext other =
+        start(OfMono.class, "holdfast.lock.shutdown.wait-for-holders=10ms");
     work.body = CompletableFuture::new;
     time.advance(HOUR);
     Snapshot inTheRun = redis.snapshot();

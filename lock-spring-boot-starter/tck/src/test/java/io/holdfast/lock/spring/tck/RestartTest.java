@@ -138,10 +138,12 @@ class RestartTest extends LockTck {
         .run(
             context -> {
               Recorder candidate = new Recorder();
-              context.getBean(LockClient.class).election("early").campaign(candidate);
+              Candidacy candidacy =
+                  context.getBean(LockClient.class).election("early").campaign(candidate);
               try (InMemoryRedis late = InMemoryRedis.builder().port(port).start()) {
                 assertThat(late.port()).isEqualTo(port);
                 candidate.awaitEvents("elected");
+                candidacy.resign(); // Without Redis, the end of the context would wait for this.
               }
             });
   }

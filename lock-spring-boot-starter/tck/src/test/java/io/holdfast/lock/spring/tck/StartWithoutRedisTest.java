@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.SocketTimeoutException;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.awaitility.Awaitility;
@@ -29,6 +30,8 @@ import org.springframework.test.util.ReflectionTestUtils;
 
 /** An application that starts while Redis is unavailable. */
 class StartWithoutRedisTest extends LockTck {
+
+  private final Set<Thread> threadsOfEarlierTests = Thread.getAllStackTraces().keySet();
 
   private static final String CHECKPOINT = "spring.context.checkpoint";
 
@@ -72,15 +75,16 @@ class StartWithoutRedisTest extends LockTck {
             () ->
                 withoutRedis()
                     .run(context -> assertThat(context.getBean(Work.class).run()).isTrue()));
-    Awaitility.await().until(StartWithoutRedisTest::isConnecting);
+    Awaitility.await().until(this::isConnecting);
     try (InMemoryRedis late = InMemoryRedis.builder().port(port).start()) {
       assertThat(late.port()).isEqualTo(port);
       started.join();
     }
   }
 
-  private static boolean isConnecting() {
+  private boolean isConnecting() {
     return Thread.getAllStackTraces().keySet().stream()
+        .filter(thread -> !threadsOfEarlierTests.contains(thread))
         .anyMatch(thread -> thread.getName().equals("lock-connect"));
   }
 
