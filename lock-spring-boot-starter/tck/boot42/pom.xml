@@ -14,4 +14,9 @@
   <artifactId>lock-spring-tck-boot42</artifactId>
   <name>Holdfast Lock Spring TCK on Boot 4.2</name>
   <description>The TCK on the class path of an application of Spring Boot 4.2.</description>
+
+  <properties>
+    <!-- The build ends with these tests. -->
+    <test.forks>2</test.forks>
+  </properties>
 </project>

@@ -25,6 +25,8 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -32,6 +34,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @DisplayName("[real]")
 @EnabledIf("io.holdfast.server.testing.RealRedis#isAvailable")
 @ExtendWith(QuorumWarmUp.class)
+@Execution(ExecutionMode.CONCURRENT) // Each test has its own servers, and mostly waits.
 class MastersOutageIT {
 
   private static final String LOCK = "job";
