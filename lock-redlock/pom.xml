@@ -17,6 +17,8 @@
 
   <properties>
     <module.name>io.holdfast.lock.redlock</module.name>
+    <!-- Most of these tests wait, and the modules of the starter wait for them. -->
+    <it.forks>5</it.forks>
   </properties>
 
   <dependencies>

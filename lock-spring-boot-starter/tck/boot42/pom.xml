@@ -17,6 +17,6 @@
 
   <properties>
     <!-- The build ends with these tests. -->
-    <test.forks>2</test.forks>
+    <test.forks>3</test.forks>
   </properties>
 </project>

@@ -112,9 +112,7 @@ class TlsIT {
 
       assertThatThrownBy(
               () ->
-                  trusting(certificate, plainPort)
-                      .connectTimeout(RedisLocks.DEFAULT_CONNECT_TIMEOUT)
-                      .connect())
+                  trusting(certificate, plainPort).connectTimeout(Duration.ofSeconds(3)).connect())
           .isInstanceOf(BackendException.class)
           .hasMessageStartingWith("Cannot connect the lock client: ")
           .hasMessageContaining("rediss://127.0.0.1:" + plainPort)
