@@ -113,7 +113,10 @@
     <kotlin.language.version>1.9</kotlin.language.version>
     <!-- Coroutines and flows under a lock, in lock-kotlin. -->
     <coroutines.version>1.8.1</coroutines.version>
-    <!-- A daemon takes longer to start than the compilation takes, and would outlive the build. -->
+    <!--
+      A daemon takes longer to start than the compilation takes, and would outlive the build. The compiler sets
+      system properties, which a Surefire that ends in another module resets; so .mvn/jvm.config ends with them.
+    -->
     <kotlin.compiler.daemon>false</kotlin.compiler.daemon>
     <!-- "none" takes what has been compiled before. -->
     <kotlin.phase>compile</kotlin.phase>
