@@ -35,7 +35,7 @@ final class RenewalSchedule {
   final LockOptions options;
   final Reuse reuse;
 
-  /** The lease time of the options less its drift, which the backend creates anew on each call. */
+  /** The lease time of the options less its drift. Stored, so that a renewal allocates no drift. */
   private final long usualValidityNanos;
 
   private volatile long validUntil;
