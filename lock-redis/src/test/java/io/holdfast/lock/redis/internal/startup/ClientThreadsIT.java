@@ -44,7 +44,8 @@ class ClientThreadsIT {
   }
 
   @AfterEach
-  void closeLogs() {
+  void end() {
+    threads.end(client);
     netty.close();
     lettuce.close();
   }
