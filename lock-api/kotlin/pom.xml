@@ -81,6 +81,7 @@
           </execution>
           <execution>
             <id>compile-kotlin-tests</id>
+            <phase>test-${kotlin.phase}</phase> <!-- No phase, if that is "none". -->
             <goals>
               <goal>test-compile</goal>
             </goals>
