@@ -139,6 +139,9 @@ public enum ConnectFailure {
     if (cause instanceof IllegalStateException && has(cause, "extended tcp keepalive")) {
       return NO_JDK_NET; // Lettuce has no type for it.
     }
+    if (cause instanceof ClassNotFoundException && has(cause, "jdk.net.")) {
+      return NO_JDK_NET; // With Lettuce 6.5.
+    }
     return ofCertificate(cause);
   }
 

@@ -53,6 +53,9 @@ class ConnectFailureTest {
         arguments(
             new IllegalStateException("Extended TCP keepalive options could not be applied."),
             "TCP keepalive needs the module jdk.net"),
+        arguments(
+            new ClassNotFoundException("jdk.net.ExtendedSocketOptions"),
+            "TCP keepalive needs the module jdk.net"),
         arguments(new NotSslRecordException("not an SSL/TLS record"), "it does not speak TLS"),
         arguments(pathWith(new CertificateExpiredException()), "its certificate has expired"),
         arguments(pathWith(new CertificateNotYetValidException()), "is not valid yet"));

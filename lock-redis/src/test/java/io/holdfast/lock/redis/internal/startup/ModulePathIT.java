@@ -106,7 +106,7 @@ class ModulePathIT {
   @Test
   @Tag("slow")
   void application_withoutJdkNet_getsItsLockOrTheCause() throws Exception {
-    // Earlier versions of Lettuce only warn.
+    // Some versions of Lettuce only warn.
     assertThat(run(ModuleCheck.MODULES.stream().filter(name -> !name.equals("jdk.net")).toList()))
         .containsAnyOf("add 'requires jdk.net;'", "holds job");
   }
