@@ -72,6 +72,8 @@
     <lettuce.oldest.version>6.5.5.RELEASE</lettuce.oldest.version>
     <!-- The newest of Lettuce's line, which has the security fixes. -->
     <netty.version>4.2.21.Final</netty.version>
+    <!-- The same of the oldest Lettuce. -->
+    <netty.oldest.version>4.1.141.Final</netty.oldest.version>
     <!-- What Lettuce brings. -->
     <reactor.version>3.8.7</reactor.version>
 
@@ -929,7 +931,20 @@
                         <groupId>org.slf4j</groupId>
                         <artifactId>slf4j-api</artifactId>
                       </exclusion>
+                      <exclusion>
+                        <groupId>io.projectreactor</groupId>
+                        <artifactId>reactor-core</artifactId>
+                      </exclusion>
+                      <exclusion>
+                        <groupId>io.netty</groupId>
+                        <artifactId>*</artifactId>
+                      </exclusion>
                     </exclusions>
+                  </dependency>
+                  <dependency>
+                    <groupId>io.netty</groupId>
+                    <artifactId>netty-resolver-dns</artifactId>
+                    <version>${netty.oldest.version}</version>
                   </dependency>
                 </additionalClasspathDependencies>
               </configuration>
@@ -952,7 +967,20 @@
                         <groupId>org.slf4j</groupId>
                         <artifactId>slf4j-api</artifactId>
                       </exclusion>
+                      <exclusion>
+                        <groupId>io.projectreactor</groupId>
+                        <artifactId>reactor-core</artifactId>
+                      </exclusion>
+                      <exclusion>
+                        <groupId>io.netty</groupId>
+                        <artifactId>*</artifactId>
+                      </exclusion>
                     </exclusions>
+                  </dependency>
+                  <dependency>
+                    <groupId>io.netty</groupId>
+                    <artifactId>netty-resolver-dns</artifactId>
+                    <version>${netty.oldest.version}</version>
                   </dependency>
                 </additionalClasspathDependencies>
               </configuration>
