@@ -173,6 +173,7 @@ enum Promise {
       scenario.granted(holder);
       LockRequest first =
           scenario.waiting(lockType.request(scenario.own(), scenario.name(), options));
+      scenario.clock().awaitWaiter(lockType.family(), scenario.name());
       LockRequest second = lockType.request(scenario.own(), scenario.name(), options);
       // Longer than a pause can delay a request, plus the time that unfair requests may overtake
       // by.

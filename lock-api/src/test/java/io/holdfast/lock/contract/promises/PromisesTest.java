@@ -3,6 +3,7 @@ package io.holdfast.lock.contract.promises;
 import io.holdfast.lock.LockClient;
 import io.holdfast.lock.LockOptions;
 import io.holdfast.lock.engine.DefaultLockClient;
+import io.holdfast.lock.spi.LockKind.Family;
 import io.holdfast.lock.testkit.MemoryBackend;
 import io.holdfast.lock.testkit.VirtualRuntime;
 import java.time.Duration;
@@ -57,6 +58,11 @@ class PromisesTest {
     @Override
     public Duration beyond(Duration leaseTime) {
       return leaseTime.multipliedBy(3);
+    }
+
+    @Override
+    public void awaitWaiter(Family family, String lockName) {
+      runtime.advance(STEP); // The backend replies at once.
     }
   }
 }

@@ -17,6 +17,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.TestFactory;
@@ -42,6 +43,9 @@ public abstract class RealTimePromises {
 
   /** Deletes a lock on the server, as an operator would. */
   protected abstract void delete(Family family, String lockName);
+
+  /** Returns whether the server has a waiter in the queue of the lock. */
+  protected abstract boolean hasWaiter(Family family, String lockName);
 
   @TestFactory
   final Stream<DynamicTest> everyKindOfLock_keepsEveryPromise() {
@@ -89,7 +93,7 @@ public abstract class RealTimePromises {
     clients.forEach(LockClient::close);
   }
 
-  private static final class RealClock implements Scenario.Clock {
+  private final class RealClock implements Scenario.Clock {
 
     @Override
     public <T> T await(CompletionStage<T> stage) {
@@ -109,6 +113,14 @@ public abstract class RealTimePromises {
     @Override
     public Duration beyond(Duration leaseTime) {
       return leaseTime.plusSeconds(1);
+    }
+
+    @Override
+    public void awaitWaiter(Family family, String lockName) {
+      Awaitility.await()
+          .atMost(LIMIT)
+          .dontCatchUncaughtExceptions()
+          .until(() -> hasWaiter(family, lockName));
     }
   }
 }

@@ -53,6 +53,9 @@ record Scenario(
 
     /** Returns for how long a test holds a lease to show that it is renewed. */
     Duration beyond(Duration leaseTime);
+
+    /** Waits until the server has a waiter in the queue of the lock. */
+    void awaitWaiter(Family family, String lockName);
   }
 
   <T> T await(CompletionStage<T> stage) {
@@ -61,7 +64,7 @@ record Scenario(
     return result;
   }
 
-  /** Waits until the request is queued, and returns it. */
+  /** Gives the request time to be queued, and returns it. */
   LockRequest waiting(LockRequest request) {
     assertNotGranted(request, GrantPath.QUEUED);
     return request;

@@ -81,5 +81,10 @@ class PromisesIT {
     protected void delete(Family family, String lockName) {
       RedisContract.deleteAt(uri(), family, lockName);
     }
+
+    @Override
+    protected boolean hasWaiter(Family family, String lockName) {
+      return RedisContract.hasWaiterAt(uri(), family, lockName);
+    }
   }
 }

@@ -73,10 +73,17 @@ public abstract class RedisContract extends KindsContractTest {
   }
 
   public static void deleteAt(String uri, LockKind.Family family, String lockName) {
+    assertThat(RawRedis.at(uri).command("DEL", keyOf(family, lockName))).startsWith(":");
+  }
+
+  /** Returns whether the queue of a lock has a waiter. */
+  public static boolean hasWaiterAt(String uri, LockKind.Family family, String lockName) {
+    return RawRedis.at(uri).command("EXISTS", keyOf(family, lockName) + ":queue").startsWith(":1");
+  }
+
+  private static String keyOf(LockKind.Family family, String lockName) {
     LockKind kind = new LockKind(family, 1, 1);
-    String key =
-        new RedisKeys("holdfast", false)
-            .lock(new LeaseKey(lockName, kind, "any", Duration.ZERO, Duration.ZERO));
-    assertThat(RawRedis.at(uri).command("DEL", key)).startsWith(":");
+    return new RedisKeys("holdfast", false)
+        .lock(new LeaseKey(lockName, kind, "any", Duration.ZERO, Duration.ZERO));
   }
 }
