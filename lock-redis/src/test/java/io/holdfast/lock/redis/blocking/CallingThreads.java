@@ -1,7 +1,9 @@
 package io.holdfast.lock.redis.blocking;
 
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.awaitility.Awaitility.await;
+import static org.awaitility.pollinterval.FibonacciPollInterval.fibonacci;
 
 import io.holdfast.lock.Lease;
 import io.holdfast.lock.LockClient;
@@ -178,14 +180,22 @@ final class CallingThreads implements AutoCloseable {
             });
   }
 
-  /** Starts the tasks that cleaners run: they wait for a garbage collection. */
+  /**
+   * Starts the tasks that cleaners run: they wait for a garbage collection. One collection after
+   * another would stop a busy JVM for so long that its connections seem dead.
+   */
   void collectGarbage() {
     await()
         .atMost(Duration.ofMinutes(2))
+        .pollDelay(Duration.ZERO)
+        .pollInterval(fibonacci(10, MILLISECONDS))
         .until(
             () -> {
-              System.gc();
-              return pendingCleaners.get() == 0;
+              boolean hasStarted = pendingCleaners.get() == 0;
+              if (!hasStarted) {
+                System.gc();
+              }
+              return hasStarted;
             });
   }
 
