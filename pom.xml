@@ -160,8 +160,9 @@
 
     <!-- Tags of tests that take minutes; the profile of that name runs them. -->
     <long.groups>chaos,failover,mutants,states</long.groups>
-    <!-- "slow" marks a test that is costly or repeats a fact on another deployment; the profile "all" runs it. -->
-    <excludedGroups>slow,${long.groups}</excludedGroups>
+    <!-- "slow" marks a test that is costly or repeats a fact on another deployment; the profile "all" runs it.
+         "lint" marks the rules of the architecture; the profile of that name runs them, too. -->
+    <excludedGroups>lint,slow,${long.groups}</excludedGroups>
     <holdfast.all>false</holdfast.all>
     <!-- Metaspace begins small, and each time that it grows the whole heap is collected. -->
     <test.jvm>@{argLine} -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Xshare:auto -XX:MetaspaceSize=256m</test.jvm>
@@ -649,7 +650,7 @@
 
   <profiles>
     <profile>
-      <!-- Formatter, compiler warnings, Error Prone, NullAway and doclint. They take most of a compilation's time. -->
+      <!-- Formatter, compiler warnings, Error Prone, NullAway, doclint and ArchUnit. They take longer than the compilation. -->
       <id>lint</id>
       <activation>
         <property>
@@ -658,6 +659,7 @@
         </property>
       </activation>
       <properties>
+        <excludedGroups>slow,${long.groups}</excludedGroups>
         <!-- Every check takes time. These are for libraries and annotations that no module uses. -->
         <errorprone.unused>
           -Xep:ASTHelpersSuggestions:OFF -Xep:AndroidInjectionBeforeSuper:OFF

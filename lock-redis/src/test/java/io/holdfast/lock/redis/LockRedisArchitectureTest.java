@@ -10,12 +10,14 @@ import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
+import com.tngtech.archunit.junit.ArchTag;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.junit.ArchTests;
 import com.tngtech.archunit.lang.ArchRule;
 import io.holdfast.lock.architecture.ArchitectureRules;
 import io.holdfast.lock.redis.internal.script.ClusterSlots;
 
+@ArchTag("lint")
 @AnalyzeClasses(
     packages = "io.holdfast.lock.redis",
     importOptions = ImportOption.DoNotIncludeTests.class)

@@ -7,11 +7,13 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
+import com.tngtech.archunit.junit.ArchTag;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.junit.ArchTests;
 import com.tngtech.archunit.lang.ArchRule;
 import io.holdfast.lock.architecture.ArchitectureRules;
 
+@ArchTag("lint")
 @AnalyzeClasses(
     packages = "io.holdfast.lock.redlock",
     importOptions = ImportOption.DoNotIncludeTests.class)

@@ -2,11 +2,13 @@ package io.holdfast.lock.redlock;
 
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
+import com.tngtech.archunit.junit.ArchTag;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 import io.holdfast.lock.architecture.ArchitectureRules;
 
 /** Rules that also apply to tests. Their simulated masters use the embedded server's engine. */
+@ArchTag("lint")
 @AnalyzeClasses(
     packages = "io.holdfast.lock.redlock",
     importOptions = ImportOption.OnlyIncludeTests.class)

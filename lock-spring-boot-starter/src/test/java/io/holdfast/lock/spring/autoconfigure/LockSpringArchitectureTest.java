@@ -5,10 +5,12 @@ import static com.tngtech.archunit.library.Architectures.layeredArchitecture;
 
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
+import com.tngtech.archunit.junit.ArchTag;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 import io.holdfast.lock.architecture.ArchitectureRules;
 
+@ArchTag("lint")
 @AnalyzeClasses(
     packages = "io.holdfast.lock.spring",
     importOptions = ImportOption.DoNotIncludeTests.class)
