@@ -19,6 +19,7 @@
     <module.name>io.holdfast.lock.redlock</module.name>
     <!-- Most of these tests wait, and the modules of the starter wait for them. -->
     <it.forks>5</it.forks>
+    <test.parallelism>8</test.parallelism>
   </properties>
 
   <dependencies>

@@ -18,6 +18,8 @@
   <properties>
     <module.name>io.holdfast.server</module.name>
     <signatures.internal>io\.holdfast\.server\.(?!embedded|faults|junit|simulation|host\.(?!RedisLog|ServerLogger)).*</signatures.internal>
+    <!-- Most of these tests wait for a failover, and all other modules wait for them. -->
+    <it.forks>5</it.forks>
   </properties>
 
   <dependencies>

@@ -32,16 +32,18 @@
     <plugins>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-surefire-plugin</artifactId>
+        <artifactId>maven-compiler-plugin</artifactId>
         <configuration>
-          <includes>
-            <include>**/ClusterTest.java</include>
-            <include>**/ConnectionFactoryTest.java</include>
-            <include>**/LockClientSourceTest.java</include>
-            <include>**/RestartTest.java</include>
-            <include>**/SentinelTest.java</include>
-            <include>**/SslBundleTest.java</include>
-          </includes>
+          <!-- The compiler adds what these use. -->
+          <testIncludes>
+            <testInclude>**/ClusterTest.java</testInclude>
+            <testInclude>**/ConnectionFactoryTest.java</testInclude>
+            <testInclude>**/LockClientSourceTest.java</testInclude>
+            <testInclude>**/RestartTest.java</testInclude>
+            <testInclude>**/SentinelTest.java</testInclude>
+            <testInclude>**/SslBundleTest.java</testInclude>
+          </testIncludes>
+          <implicit>class</implicit>
         </configuration>
       </plugin>
     </plugins>
