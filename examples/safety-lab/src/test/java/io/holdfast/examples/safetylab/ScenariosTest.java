@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -41,11 +42,13 @@ class ScenariosTest {
   }
 
   @Test
+  @Tag("slow")
   void lateReply_isSafeIfTheLeaseCountsFromTheRequest() {
     assertVerdicts(Scenario.LATE_REPLY, DATA_LOST, EXCLUSIVE, EXCLUSIVE, EXCLUSIVE);
   }
 
   @Test
+  @Tag("slow")
   void clockJump_isSafeOnIndependentMasters() {
     assertVerdicts(Scenario.CLOCK_JUMP, DATA_LOST, DATA_LOST, EXCLUSIVE, EXCLUSIVE);
   }
@@ -56,11 +59,13 @@ class ScenariosTest {
   }
 
   @Test
+  @Tag("slow")
   void restart_isSafeOnIndependentMasters() {
     assertVerdicts(Scenario.RESTART, DATA_LOST, DATA_LOST, EXCLUSIVE, EXCLUSIVE);
   }
 
   @Test
+  @Tag("slow")
   void failoverOfOneRedis_isDetectedByNextRenewal() {
     List<History.Span> overlaps =
         Simulation.play(LockSetup.ONE_REDIS, Scenario.FAILOVER, 1).overlaps();
@@ -71,6 +76,7 @@ class ScenariosTest {
   }
 
   @Test
+  @Tag("slow")
   void failoverLab_matchesItsDocumentation() {
     for (long seed : SEEDS) {
       Lab lab = Lab.play(Program.FAILOVER, seed);

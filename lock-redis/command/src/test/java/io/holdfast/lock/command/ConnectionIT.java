@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -125,6 +126,7 @@ class ConnectionIT {
   }
 
   @Test
+  @Tag("slow")
   void nodesOfACluster_areNotTakenForAQuorum() {
     try (ClusterTopology cluster = Topology.cluster(3, 1)) {
       String replica = cluster.replicasOf(cluster.masters().get(0)).get(0).uri();

@@ -233,6 +233,7 @@ class LauncherIT {
   }
 
   @Test
+  @Tag("slow")
   void program_withoutALocale_getsEnvironmentAndArgumentsUnchanged() throws Exception {
     Command.Result result =
         run(

@@ -15,6 +15,7 @@ import io.lettuce.core.RedisClient;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @DisplayName("[embedded] blocking calls")
@@ -26,6 +27,7 @@ class EmbeddedBlockingCallsIT extends BlockingCallsContract {
   }
 
   @Test
+  @Tag("slow")
   void everyCall_inAShutdownHook_behavesTheSame() throws Exception {
     try (TestServer server = start()) {
       assertThat(ShutdownHookCalls.problems(server.port())).isEqualTo(ShutdownHookCalls.expected());

@@ -40,6 +40,7 @@ class SentinelTopologyIT {
   }
 
   @Test
+  @Tag("slow")
   void primary_crashes_replicaIsPromoted_andFormerPrimaryBecomesReplica() {
     InMemoryRedis former = topology.primary();
     try (RespClient client = RespClient.connect(former.port())) {
@@ -68,6 +69,7 @@ class SentinelTopologyIT {
   }
 
   @Test
+  @Tag("slow")
   void primary_isIsolated_twoPrimariesAcceptWrites_untilHealed() {
     InMemoryRedis former = topology.primary();
 

@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -41,6 +42,7 @@ class MainTest {
   }
 
   @Test
+  @Tag("slow")
   void simulate_codeWithBug_failsAndPrintsReducedFaultsAndReplayCommand(@TempDir Path work)
       throws IOException {
     Mutant overwrites =

@@ -7,6 +7,7 @@ import io.holdfast.lock.spring.DistributedLock;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.annotation.Configuration;
@@ -18,6 +19,7 @@ import org.springframework.transaction.annotation.Transactional;
  * Known problems of other lock annotations, by their numbers in {@code docs/simulation.md}. The
  * names describe the problem; each test shows that it does not occur here.
  */
+@Tag("slow")
 class AnnotationProblemsTest extends LockTck {
 
   @Configuration(proxyBeanMethods = false)
