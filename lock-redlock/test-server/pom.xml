@@ -232,6 +232,7 @@
               <includes>
                 <include>**/KillIT.java</include>
               </includes>
+              <excludedGroups>none</excludedGroups>
               <systemPropertyVariables>
                 <aof.kills>20</aof.kills>
               </systemPropertyVariables>
@@ -259,6 +260,7 @@
               <includes>
                 <include>**/RandomRequestsIT.java</include>
               </includes>
+              <excludedGroups>none</excludedGroups>
               <systemPropertyVariables>
                 <!-- Of 2,000 requests to each of 13 groups of commands. -->
                 <holdfast.seeds>40</holdfast.seeds>

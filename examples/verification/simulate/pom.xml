@@ -86,6 +86,7 @@
       <!-- A million schedules from a fresh seed: ten minutes on two idle cores. -->
       <id>simulation</id>
       <properties>
+        <excludedGroups>none</excludedGroups>
         <groups>simulation</groups>
         <simulation.schedules>1000000</simulation.schedules>
         <simulation.jvm>-XX:+UseSerialGC -Dsimulation.schedules=${simulation.schedules}</simulation.jvm>
