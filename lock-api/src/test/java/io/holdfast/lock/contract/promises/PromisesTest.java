@@ -62,7 +62,7 @@ class PromisesTest {
 
     @Override
     public void awaitWaiter(Family family, String lockName) {
-      runtime.advance(STEP); // The backend replies at once.
+      // The backend queues a request at once.
     }
   }
 }

@@ -78,7 +78,8 @@ public abstract class RedisContract extends KindsContractTest {
 
   /** Returns whether the queue of a lock has a waiter. */
   public static boolean hasWaiterAt(String uri, LockKind.Family family, String lockName) {
-    return RawRedis.at(uri).command("EXISTS", keyOf(family, lockName) + ":queue").startsWith(":1");
+    String queue = keyOf(family, lockName) + RedisKeys.QUEUE;
+    return RawRedis.at(uri).command("EXISTS", queue).startsWith(":1");
   }
 
   private static String keyOf(LockKind.Family family, String lockName) {
