@@ -132,6 +132,8 @@
     <!-- The least share of branches that tests must cover in a module that measures it with JaCoCo. -->
     <coverage.branches>0.90</coverage.branches>
 
+    <!-- The profile "ci" measures coverage, and runs the tests that the share needs. -->
+    <jacoco.skip>true</jacoco.skip>
     <!-- Filled by JaCoCo where a module uses it. -->
     <argLine></argLine>
 
@@ -143,9 +145,9 @@
     <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
     <failsafe.failIfNoSpecifiedTests>false</failsafe.failIfNoSpecifiedTests>
 
-    <!-- "check" compares a module with its signatures.txt, "add" lists what is new. -->
+    <!-- "check" compares a module with its signatures.txt, in the profile "ci"; "add" lists what is new. -->
     <signatures.mode>check</signatures.mode>
-    <signatures.skip>${skipTests}</signatures.skip>
+    <signatures.skip>true</signatures.skip>
     <!-- Matches the names of public types that are no part of a module's API. -->
     <signatures.internal>none</signatures.internal>
 
@@ -160,9 +162,9 @@
 
     <!-- Tags of tests that take minutes; the profile of that name runs them. -->
     <long.groups>chaos,failover,mutants,states</long.groups>
-    <!-- "slow" marks a test that is costly or repeats a fact on another deployment; the profile "all" runs it.
-         "lint" marks the rules of the architecture; the profile of that name runs them, too. -->
-    <excludedGroups>lint,slow,${long.groups}</excludedGroups>
+    <!-- "ci" and "slow" mark tests that are costly or repeat a fact on another deployment. The profile "ci" runs
+         the first, "all" runs both. "lint" marks the rules of the architecture, which that profile runs, too. -->
+    <excludedGroups>lint,ci,slow,${long.groups}</excludedGroups>
     <holdfast.all>false</holdfast.all>
     <!-- Metaspace begins small, and each time that it grows the whole heap is collected. -->
     <test.jvm>@{argLine} -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Xshare:auto -XX:MetaspaceSize=256m</test.jvm>
@@ -659,7 +661,7 @@
         </property>
       </activation>
       <properties>
-        <excludedGroups>slow,${long.groups}</excludedGroups>
+        <excludedGroups>ci,slow,${long.groups}</excludedGroups>
         <!-- Every check takes time. These are for libraries and annotations that no module uses. -->
         <errorprone.unused>
           -Xep:ASTHelpersSuggestions:OFF -Xep:AndroidInjectionBeforeSuper:OFF
@@ -784,6 +786,21 @@
           </plugin>
         </plugins>
       </build>
+    </profile>
+    <profile>
+      <!-- Also the tests tagged "ci", the coverage of branches, and the check of signatures.txt. -->
+      <id>ci</id>
+      <activation>
+        <property>
+          <name>env.CI</name>
+          <value>true</value>
+        </property>
+      </activation>
+      <properties>
+        <excludedGroups>slow,${long.groups}</excludedGroups>
+        <jacoco.skip>false</jacoco.skip>
+        <signatures.skip>${skipTests}</signatures.skip>
+      </properties>
     </profile>
     <profile>
       <!-- Also the slow tests, and more seeds in simulations. -->

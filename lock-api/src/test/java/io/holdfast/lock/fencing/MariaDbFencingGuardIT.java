@@ -8,6 +8,7 @@ import java.sql.SQLException;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
 
@@ -16,6 +17,7 @@ import org.junit.jupiter.api.condition.EnabledIf;
 @EnabledIf(
     value = "io.holdfast.lock.fencing.MariaDbServer#isAvailable",
     disabledReason = "MariaDB is not installed")
+@Tag("ci")
 class MariaDbFencingGuardIT extends FencingGuardContract implements CheckTimeoutContract {
 
   private static MariaDbServer server;

@@ -25,11 +25,13 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** The recipes of docs/server/faults.md, line by line, as tests of a small service. */
 @ExtendWith(RedisWarmUp.class)
+@Tag("ci")
 class FaultRecipesIT {
 
   private static final Path PAGE = Path.of("../docs/server/faults.md");

@@ -12,12 +12,14 @@ import java.util.List;
 import jdk.jfr.Recording;
 import jdk.jfr.consumer.RecordedEvent;
 import jdk.jfr.consumer.RecordingFile;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A client appears in flight recordings without any configuration. */
 @ExtendWith(RedisWarmUp.class)
+@Tag("ci")
 class FlightRecordingIT {
 
   @TempDir private Path folder;

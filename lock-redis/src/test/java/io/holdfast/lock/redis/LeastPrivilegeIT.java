@@ -29,6 +29,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -121,6 +122,7 @@ class LeastPrivilegeIT extends ServerFixture {
   }
 
   @Test
+  @Tag("ci")
   void minimalPermissions_withClusterTopology_allowCluster() throws Exception {
     try (RealRedisCluster cluster = RealRedisCluster.start(2)) {
       RedisLocks.Builder builder = RedisContract.patient().cluster();

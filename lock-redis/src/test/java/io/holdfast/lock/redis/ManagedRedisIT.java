@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIf;
@@ -36,6 +37,7 @@ class ManagedRedisIT {
 
   @ParameterizedTest
   @EnumSource(mode = Mode.EXCLUDE, names = "ELASTICACHE_SERVERLESS")
+  @Tag("ci")
   void allKindsOfLocks_workOnEachService(ManagedRedis service) throws Exception {
     try (ManagedRedis.Model redis = service.start();
         LockClient one = redis.client().connect();

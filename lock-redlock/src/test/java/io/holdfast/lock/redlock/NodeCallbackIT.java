@@ -13,11 +13,13 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 @DisplayName("[embedded] a callback of a node")
 @ExtendWith(QuorumWarmUp.class)
+@Tag("ci")
 class NodeCallbackIT {
 
   /** Asks again if the reply arrives so early that the calling thread runs the callback. */

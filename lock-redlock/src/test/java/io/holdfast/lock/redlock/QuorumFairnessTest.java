@@ -9,9 +9,11 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Clients that compete for one lock, with different distances to the masters. */
+@Tag("ci")
 class QuorumFairnessTest {
 
   private static final String LOCK = "job";

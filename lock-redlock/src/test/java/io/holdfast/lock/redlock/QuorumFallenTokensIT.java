@@ -10,11 +10,13 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** A holder raises the fencing counters of a quorum above a token that its resource has stored. */
 @ExtendWith(QuorumWarmUp.class)
+@Tag("ci")
 class QuorumFallenTokensIT {
 
   private final List<InMemoryRedis> servers =

@@ -153,6 +153,7 @@ class LauncherIT {
   }
 
   @Test
+  @Tag("ci")
   void sigterm_toTheGroup_keepsTheLockUntilAnOrphanHasCleanedUpUndisturbed() throws Exception {
     String cleanUp = "trap \"echo again\" TERM; echo > asked; " + AWAIT_TEST + "; echo clean; exit";
     folder.write("worker.sh", "trap '" + cleanUp + "' TERM; " + ENDLESS);

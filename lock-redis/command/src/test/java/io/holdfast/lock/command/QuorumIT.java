@@ -29,6 +29,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** The commands on three masters that a service uses as a quorum. */
 @Execution(ExecutionMode.CONCURRENT)
 @ExtendWith(CommandWarmUp.class)
+@Tag("ci")
 class QuorumIT {
 
   private static final Duration LEASE_TIME = Duration.ofSeconds(20);

@@ -21,6 +21,7 @@ import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -224,6 +225,7 @@ class RunIT {
 
   @Test
   @EnabledIf("io.holdfast.server.testing.RealRedis#isAvailable")
+  @Tag("ci")
   void killedRedis_stopsTheProgramBeforeTheLeaseEnds() throws Exception {
     try (RealRedis server = RealRedis.start();
         Command command =

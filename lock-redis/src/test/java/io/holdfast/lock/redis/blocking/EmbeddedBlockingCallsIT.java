@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @DisplayName("[embedded] blocking calls")
+@Tag("ci")
 class EmbeddedBlockingCallsIT extends BlockingCallsContract {
 
   @Override

@@ -110,6 +110,7 @@ class ListContractIT {
 
   @Nested
   @DisplayName("[embedded] in a cluster")
+  @Tag("ci")
   class Cluster extends OnRedis {
     private static ClusterTopology cluster;
 

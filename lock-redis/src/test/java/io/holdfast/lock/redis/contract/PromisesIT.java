@@ -19,6 +19,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Every guarantee of every synchronizer, on a server. */
 @ExtendWith(RedisWarmUp.class)
+@Tag("ci")
 class PromisesIT {
 
   @Nested

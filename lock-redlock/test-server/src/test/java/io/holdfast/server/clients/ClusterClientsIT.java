@@ -22,6 +22,7 @@ import redis.clients.jedis.JedisCluster;
 import redis.clients.jedis.exceptions.JedisClusterOperationException;
 
 /** Lettuce and Jedis on an embedded cluster that changes under load. */
+@Tag("ci")
 class ClusterClientsIT {
 
   private static final String KEY = "b"; // In a slot of the first master.

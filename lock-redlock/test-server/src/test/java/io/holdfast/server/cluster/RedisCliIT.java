@@ -13,11 +13,13 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
 
 /** redis-cli creates, checks and repairs clusters of embedded nodes. */
 @EnabledIf("io.holdfast.server.testing.RealRedis#isAvailable")
+@Tag("ci")
 class RedisCliIT {
 
   private static final int MAX_PROMPTS = 10;

@@ -8,11 +8,13 @@ import io.holdfast.server.testing.RespClient;
 import java.util.List;
 import java.util.Set;
 import org.assertj.core.api.SoftAssertions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
 
 /** COMMAND DOCS returns the same as on a real server. */
 @EnabledIf("io.holdfast.server.testing.RealRedis#isVersion70")
+@Tag("ci")
 class CommandDocsIT {
 
   private static final Comparison IN_ANY_ORDER = Comparison.marked("~");

@@ -14,6 +14,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicNode;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
 
 /**
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.TestFactory;
  * and 8.0 from Redis 8.0, and those of 8.2 and 8.4 from Redis 8.6. The latter are compared with the
  * installed server if it has that version.
  */
+@Tag("ci")
 class LaterVersionsIT {
 
   private static final Set<String> WORDED_AS_RECORDED = Set.of("8.2", "8.4");

@@ -7,12 +7,14 @@ import io.holdfast.server.testing.RealRedis;
 import io.holdfast.server.testing.RespClient;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** MEMORY USAGE returns about the same as a real server, so that maxmemory has the same effect. */
 @EnabledIf("io.holdfast.server.testing.RealRedis#isVersion70")
+@Tag("ci")
 class MemoryUsageIT {
 
   private static final int[] COUNTS = {1, 10, 100, 1_000};

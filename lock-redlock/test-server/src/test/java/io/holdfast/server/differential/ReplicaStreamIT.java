@@ -5,11 +5,13 @@ import io.holdfast.server.testing.EitherServer.Kind;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DynamicNode;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.condition.EnabledIf;
 
 /** The replication stream is the same as that of a real server, including each SELECT. */
 @EnabledIf("io.holdfast.server.testing.RealRedis#isVersion70")
+@Tag("ci")
 class ReplicaStreamIT {
 
   private static EitherServer embedded;

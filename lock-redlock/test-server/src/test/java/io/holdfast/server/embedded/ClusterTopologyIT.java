@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.concurrent.Callable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
@@ -79,6 +80,7 @@ class ClusterTopologyIT {
   }
 
   @Test
+  @Tag("ci")
   void promote_formerMaster_waitsUntilMastersMayVoteAgain() {
     InMemoryRedis first = cluster.masterOf(KEY);
     InMemoryRedis second = cluster.replicasOf(first).get(0);

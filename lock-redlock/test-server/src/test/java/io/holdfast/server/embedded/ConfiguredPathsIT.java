@@ -14,12 +14,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Paths in a configuration may contain any character and are relative to {@code dir}. */
 @ExtendWith(BusyMachine.class)
+@Tag("ci")
 class ConfiguredPathsIT {
 
   @TempDir private Path root;

@@ -99,6 +99,7 @@ class SentinelTopologyIT {
   }
 
   @Test
+  @Tag("ci")
   void promote_replica_becomesPrimary() {
     InMemoryRedis former = topology.primary();
     InMemoryRedis next = topology.replicas().get(1);

@@ -12,12 +12,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** How a server process exits, or keeps running, after SHUTDOWN or a signal. */
 @ExtendWith(BusyMachine.class)
+@Tag("ci")
 class ShutdownIT {
 
   private static final String REJECTED = "-ERR Errors trying to SHUTDOWN. Check logs.\r\n";

@@ -13,11 +13,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Replies of a replica while it loads its master's RDB. */
 @ExtendWith(BusyMachine.class)
+@Tag("ci")
 class LoadingReplicaIT {
 
   private static final int KEYS = 10_000;

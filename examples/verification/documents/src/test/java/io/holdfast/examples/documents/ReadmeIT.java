@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import javax.tools.ToolProvider;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -75,6 +76,7 @@ class ReadmeIT {
   }
 
   @Test
+  @Tag("ci")
   void springService_doesNotRunWhileAnotherHoldsItsLock() throws Exception {
     try (InMemoryRedis redis = InMemoryRedis.start();
         URLClassLoader classes = compile(redis);

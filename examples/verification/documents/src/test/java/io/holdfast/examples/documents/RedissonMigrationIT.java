@@ -15,6 +15,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.redisson.Redisson;
 import org.redisson.api.RFencedLock;
@@ -26,6 +27,7 @@ import org.redisson.config.Config;
  * Tests the statements of docs/migration/redisson.md, with both libraries on one Redis. The build
  * runs it with two major versions of Redisson.
  */
+@Tag("ci")
 class RedissonMigrationIT {
 
   /** Within it a server replies on a machine that is busy with other tests. */

@@ -16,6 +16,7 @@ import net.javacrumbs.shedlock.core.LockProvider;
 import net.javacrumbs.shedlock.core.SimpleLock;
 import net.javacrumbs.shedlock.provider.redis.spring.RedisLockProvider;
 import net.javacrumbs.shedlock.spring.annotation.EnableSchedulerLock;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.springframework.beans.factory.annotation.Value;
@@ -29,6 +30,7 @@ import org.springframework.data.redis.connection.lettuce.LettuceConnectionFactor
 
 /** Tests the statements of docs/migration/shedlock.md, with both libraries in one application. */
 @Timeout(value = 10, unit = MINUTES) // Applications start, perhaps on a busy machine.
+@Tag("ci")
 class ShedLockMigrationIT {
 
   @SpringBootConfiguration(proxyBeanMethods = false)

@@ -11,6 +11,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.Lock;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.data.redis.connection.lettuce.LettuceConnectionFactory;
 import org.springframework.integration.redis.util.RedisLockRegistry;
@@ -19,6 +20,7 @@ import org.springframework.integration.support.locks.LockRegistry;
 /**
  * Tests the statements of docs/migration/spring-integration.md, with both libraries on one Redis.
  */
+@Tag("ci")
 class SpringIntegrationMigrationIT {
 
   /** Within it a server replies on a machine that is busy with other tests. */

@@ -30,6 +30,7 @@ class SimulationIT {
           schedules == FEW ? 1 : ThreadLocalRandom.current().nextLong(FRESH_SEEDS));
 
   @Test
+  @Tag("ci")
   void quorum_withinToleratedFaults_hasNoViolations() {
     Simulation.Total total = run(schedules, ofSeed -> Schedule.of(ofSeed, false));
 

@@ -19,6 +19,7 @@ import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIf;
@@ -29,6 +30,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @EnabledIf("io.holdfast.server.testing.RealRedis#isAvailable")
 @Timeout(value = 5, unit = MINUTES)
 @ExtendWith(RedisWarmUp.class)
+@Tag("ci")
 class ClusterLockListIT {
 
   private RealCluster cluster;

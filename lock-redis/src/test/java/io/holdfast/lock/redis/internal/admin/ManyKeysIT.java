@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Future;
 import java.util.function.BooleanSupplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.Timeout;
  * A list on a Redis with many keys of other programs. Prints its time, and that of a lock of the
  * same client beside it. The property {@code otherKeys} sets the number of keys.
  */
+@Tag("ci")
 class ManyKeysIT extends ServerFixture {
 
   private static final int OTHER_KEYS = Integer.getInteger("otherKeys", 20_000);

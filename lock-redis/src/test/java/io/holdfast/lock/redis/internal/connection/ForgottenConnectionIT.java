@@ -31,11 +31,13 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Something between client and server drops all bytes of a connection, and keeps it open. */
 @DisplayName("[real]")
+@Tag("ci")
 class ForgottenConnectionIT extends ServerFixture {
 
   private static final Duration LIMIT = Duration.ofSeconds(40);

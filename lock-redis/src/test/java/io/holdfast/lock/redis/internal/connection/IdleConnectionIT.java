@@ -17,10 +17,12 @@ import io.netty.util.Timeout;
 import io.netty.util.TimerTask;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A client that requests no lock for a long time. */
 @DisplayName("[real]")
+@Tag("ci")
 class IdleConnectionIT extends ServerFixture {
 
   @Override

@@ -21,12 +21,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** A cluster client has many connections, and only some of them are used for locks. */
 @DisplayName("[embedded]")
 @ExtendWith(RedisWarmUp.class)
+@Tag("ci")
 class OwnClusterClientIT {
 
   private final ClusterTopology cluster = Topology.cluster(3, 0, Duration.ofSeconds(60));

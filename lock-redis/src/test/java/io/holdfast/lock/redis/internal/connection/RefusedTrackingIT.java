@@ -17,10 +17,12 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A server that refuses a part of what tracking needs. */
 @DisplayName("[real]")
+@Tag("ci")
 class RefusedTrackingIT extends ServerFixture {
 
   @Override

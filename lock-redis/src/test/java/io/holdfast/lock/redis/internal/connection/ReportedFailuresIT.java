@@ -41,6 +41,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -53,6 +54,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 @DisplayName("[real] failures")
 @EnabledIf("io.holdfast.server.testing.RealRedis#isVersion7")
+@Tag("ci")
 class ReportedFailuresIT extends ServerFixture {
 
   private static final Path PAGE = Path.of("..", "docs", "troubleshooting.md");

@@ -30,6 +30,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
@@ -199,6 +200,7 @@ class ChangedCredentialsIT extends ServerFixture {
   }
 
   @Test
+  @Tag("ci")
   void credentials_areUsedForEachClusterNode() {
     try (RealRedisCluster cluster = RealRedisCluster.start(2)) {
       RedisLocks.Builder builder = RedisContract.patient().cluster().credentials(appCredentials());

@@ -25,6 +25,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIf;
@@ -37,6 +38,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @EnabledIf("io.holdfast.server.testing.RealRedis#isAvailable")
 @Timeout(value = 5, unit = MINUTES)
 @ExtendWith(RedisWarmUp.class)
+@Tag("ci")
 class ClusterNodesIT {
 
   /** A master whose address is not in the client's configuration. */

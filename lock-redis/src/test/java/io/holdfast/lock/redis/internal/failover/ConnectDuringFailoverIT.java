@@ -26,6 +26,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIf;
@@ -36,6 +37,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @EnabledIf("io.holdfast.server.testing.RealRedis#isAvailable")
 @Timeout(value = 5, unit = MINUTES)
 @ExtendWith(RedisWarmUp.class)
+@Tag("ci")
 class ConnectDuringFailoverIT {
 
   private static final LockOptions PATIENT =

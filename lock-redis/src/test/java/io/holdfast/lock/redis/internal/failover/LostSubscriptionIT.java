@@ -13,10 +13,12 @@ import io.holdfast.server.testing.RespClient;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The connection for messages is lost, and the server accepts no new ones for a while. */
 @DisplayName("[real] lost subscription")
+@Tag("ci")
 class LostSubscriptionIT extends ServerFixture {
 
   @Override

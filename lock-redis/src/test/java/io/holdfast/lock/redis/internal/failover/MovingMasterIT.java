@@ -16,6 +16,7 @@ import io.holdfast.server.faults.LinkFault;
 import io.lettuce.core.RedisClient;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIf;
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.condition.EnabledIf;
 @DisplayName("[real]")
 @EnabledIf("io.holdfast.server.testing.RealRedis#isAvailable")
 @Timeout(value = 5, unit = MINUTES)
+@Tag("ci")
 class MovingMasterIT extends MovingMasterFixture {
 
   @Test

@@ -17,6 +17,7 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIf;
@@ -27,6 +28,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @EnabledIf("io.holdfast.server.testing.RealRedis#isAvailable")
 @Timeout(value = 5, unit = MINUTES)
 @ExtendWith(RedisWarmUp.class)
+@Tag("ci")
 class SilentClusterMasterIT {
 
   private static final String NAME = "job";

@@ -16,12 +16,14 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * The server tracks more keys than it may. It then forgets some, and does not notify the client
  * whose own command was one too many.
  */
+@Tag("ci")
 class FullTrackingTableIT {
 
   @Nested

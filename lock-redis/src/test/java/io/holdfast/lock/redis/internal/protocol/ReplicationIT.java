@@ -263,6 +263,7 @@ class ReplicationIT {
   @DisplayName("[real] Cluster")
   @EnabledIf("io.holdfast.server.testing.RealRedis#isAvailable")
   @Timeout(value = 5, unit = MINUTES)
+  @Tag("ci")
   class Cluster {
 
     /** The first of two masters has a replica, the second has none. */

@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** An application in its own JVM, with Holdfast and its libraries on the module path. */
+@Tag("ci")
 class ModulePathIT {
 
   private static final String LIBRARY =

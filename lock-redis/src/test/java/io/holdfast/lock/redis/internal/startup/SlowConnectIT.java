@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Future;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIf;
@@ -29,6 +30,7 @@ import org.junit.jupiter.api.condition.EnabledIf;
 /** Replies that take longer than the request timeout while a client connects. */
 @DisplayName("[real] slow connect")
 @EnabledIf("io.holdfast.server.testing.RealRedis#isVersion7")
+@Tag("ci")
 class SlowConnectIT extends ServerFixture {
 
   private static final Duration REQUEST_TIMEOUT = Duration.ofMillis(200);

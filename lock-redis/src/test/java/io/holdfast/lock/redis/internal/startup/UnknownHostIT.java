@@ -23,6 +23,7 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -30,6 +31,7 @@ import org.junit.jupiter.api.Test;
  * has not started yet.
  */
 @DisplayName("[embedded] unknown host")
+@Tag("ci")
 class UnknownHostIT {
 
   private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(10);

@@ -5,12 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.holdfast.lock.LockClient;
 import io.holdfast.lock.spring.DistributedLock;
 import io.holdfast.lock.spring.autoconfigure.LockSetupException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.test.context.FilteredClassLoader;
 
 /** Applications without optional libraries. */
+@Tag("ci")
 class AbsentLibraryTest extends LockTck {
 
   /** Has a locked method. */

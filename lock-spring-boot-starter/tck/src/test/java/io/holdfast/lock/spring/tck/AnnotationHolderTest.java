@@ -1,10 +1,12 @@
 package io.holdfast.lock.spring.tck;
 
 import io.holdfast.lock.spring.DistributedLock;
+import org.junit.jupiter.api.Tag;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.ApplicationContext;
 
 /** Holds locks with {@link DistributedLock}. */
+@Tag("ci")
 class AnnotationHolderTest extends HolderContract {
 
   /** Has the locked method. */

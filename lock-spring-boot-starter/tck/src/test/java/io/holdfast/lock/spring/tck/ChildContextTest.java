@@ -16,12 +16,14 @@ import java.util.concurrent.Executors;
 import java.util.function.Consumer;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.test.context.assertj.AssertableApplicationContext;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
 
 /** Locked beans in a context whose parent has the lock client, and locked beans of its own. */
+@Tag("ci")
 class ChildContextTest extends LockTck {
 
   /** Not the common pool, which may have a single thread. */

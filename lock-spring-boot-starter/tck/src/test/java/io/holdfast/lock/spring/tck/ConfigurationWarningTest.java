@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.holdfast.lock.LockClient;
 import io.holdfast.lock.spring.DistributedLock;
 import jakarta.annotation.PostConstruct;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -19,6 +20,7 @@ import org.springframework.test.context.support.TestPropertySourceUtils;
 
 /** Mistakes in properties and annotations that do not fail the start. */
 @ExtendWith(OutputCaptureExtension.class)
+@Tag("ci")
 class ConfigurationWarningTest extends LockTck {
 
   /** Waits for 5 ms. */

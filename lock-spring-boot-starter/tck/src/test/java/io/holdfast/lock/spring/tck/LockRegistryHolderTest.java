@@ -3,11 +3,13 @@ package io.holdfast.lock.spring.tck;
 import io.holdfast.lock.spring.integration.HoldfastLockRegistry;
 import io.holdfast.lock.spring.integration.IntegrationLockAutoConfiguration;
 import java.util.concurrent.locks.Lock;
+import org.junit.jupiter.api.Tag;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.ApplicationContext;
 
 /** Holds the locks of Spring Integration's registry. */
+@Tag("ci")
 class LockRegistryHolderTest extends HolderContract {
 
   @Override
