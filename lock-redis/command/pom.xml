@@ -17,6 +17,7 @@
 
   <properties>
     <module.name>io.holdfast.lock.command</module.name>
+    <test.forks>1</test.forks>
   </properties>
 
   <dependencies>

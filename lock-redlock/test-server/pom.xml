@@ -19,7 +19,7 @@
     <module.name>io.holdfast.server</module.name>
     <signatures.internal>io\.holdfast\.server\.(?!embedded|faults|junit|simulation|host\.(?!RedisLog|ServerLogger)).*</signatures.internal>
     <!-- Most of these tests wait for a failover, and all other modules wait for them. -->
-    <it.forks>5</it.forks>
+    <it.forks>4</it.forks>
   </properties>
 
   <dependencies>
