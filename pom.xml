@@ -166,8 +166,10 @@
          the first, "all" runs both. "lint" marks the rules of the architecture, which that profile runs, too. -->
     <excludedGroups>lint,ci,slow,${long.groups}</excludedGroups>
     <holdfast.all>false</holdfast.all>
+    <!-- Verifying bytecode takes up to a fifth of a test JVM's time. Only the profile "ci" does it. -->
+    <test.verifier>-XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote</test.verifier>
     <!-- Metaspace begins small, and each time that it grows the whole heap is collected. -->
-    <test.jvm>@{argLine} -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Xshare:auto -XX:MetaspaceSize=256m</test.jvm>
+    <test.jvm>@{argLine} ${test.verifier} -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Xshare:auto -XX:MetaspaceSize=256m</test.jvm>
     <test.logging>${maven.multiModuleProjectDirectory}/.mvn/test-logging.properties</test.logging>
   </properties>
 
@@ -800,6 +802,7 @@
         <excludedGroups>slow,${long.groups}</excludedGroups>
         <jacoco.skip>false</jacoco.skip>
         <signatures.skip>${skipTests}</signatures.skip>
+        <test.verifier></test.verifier>
       </properties>
     </profile>
     <profile>
