@@ -117,13 +117,7 @@ public final class ClusterInbox implements Inbox, Reconnector.Owner<ClusterInbox
         client.connectPubSubAsync(StringCodec.UTF8).thenApply(Subscriber::new);
     return connecting.thenCompose(
         opened ->
-            subscribe(opened)
-                .whenComplete(
-                    (subscribed, failure) -> {
-                      if (failure != null) {
-                        opened.end();
-                      }
-                    })
+            Reconnector.endIfFailed(subscribe(opened), opened::end)
                 .thenApply(subscribed -> opened));
   }
 

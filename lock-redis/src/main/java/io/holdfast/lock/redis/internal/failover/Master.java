@@ -278,23 +278,8 @@ public final class Master implements ScriptExecutor, RedisNode, Reconnector.Owne
         .thenCompose(found -> Session.open(found, endpoint, this, subscription != null))
         .thenCompose(
             session ->
-                session
-                    .checkRole()
-                    .thenCompose(checked -> prepared(session))
-                    .handle(
-                        (ready, failure) ->
-                            failure == null
-                                ? CompletableFuture.completedStage(session)
-                                : endFailed(session, failure))
-                    .thenCompose(stage -> stage));
-  }
-
-  /**
-   * Does not use exceptionallyCompose, which never completes on the future that Lettuce returns for
-   * a connection.
-   */
-  private static CompletionStage<Session> endFailed(Session session, Throwable failure) {
-    return session.end().thenCompose(ended -> CompletableFuture.failedStage(failure));
+                Reconnector.endIfFailed(
+                    session.checkRole().thenCompose(checked -> prepared(session)), session::end));
   }
 
   /** Asks the server what the client has to know before it uses the session. */

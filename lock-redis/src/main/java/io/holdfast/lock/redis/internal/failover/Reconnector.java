@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -38,7 +39,7 @@ public final class Reconnector<C extends Reconnector.Connection> {
   /** Opens connections and is notified of their state. No method may block. */
   public interface Owner<C> {
 
-    /** Opens another connection. */
+    /** Opens another connection. Fails only when all that it has opened is closed again. */
     CompletionStage<C> open();
 
     /** Called when the connection is in use. */
@@ -78,6 +79,21 @@ public final class Reconnector<C extends Reconnector.Connection> {
     this.time = time;
     this.maxBackoff = maxBackoff;
     this.attemptInterval = attemptInterval;
+  }
+
+  /**
+   * Returns the result of a step of {@link Owner#open}, but a failure only when {@code end} has
+   * completed. Otherwise {@link #close} would not wait for it.
+   */
+  static <T> CompletionStage<T> endIfFailed(
+      CompletionStage<T> step, Supplier<CompletionStage<Void>> end) {
+    // Not exceptionallyCompose, which never completes on Lettuce's future for a connection.
+    return step.handle(
+            (result, failure) ->
+                failure == null
+                    ? CompletableFuture.completedStage(result)
+                    : end.get().thenCompose(ended -> CompletableFuture.<T>failedStage(failure)))
+        .thenCompose(stage -> stage);
   }
 
   /** Returns the connection in use, or null if there is none. */

@@ -23,12 +23,10 @@ import io.lettuce.core.pubsub.StatefulRedisPubSubConnection;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -167,19 +165,9 @@ final class Sentinel implements Reconnector.Owner<Sentinel.Events> {
                 }
               });
           KeepAlive.start(connection, () -> events.replace(opened, Reason.LOST));
-          return connection
-              .async()
-              .psubscribe("*")
-              .handle((subscribed, refusal) -> subscribed(opened, refusal))
-              .thenCompose(stage -> stage);
+          return Reconnector.endIfFailed(connection.async().psubscribe("*"), opened::end)
+              .thenApply(subscribed -> opened);
         });
-  }
-
-  /** Closes the connection if the subscription was refused. */
-  private static CompletionStage<Events> subscribed(Events opened, @Nullable Throwable refusal) {
-    return refusal == null
-        ? CompletableFuture.completedStage(opened)
-        : opened.end().thenCompose(ended -> CompletableFuture.failedStage(refusal));
   }
 
   @Override

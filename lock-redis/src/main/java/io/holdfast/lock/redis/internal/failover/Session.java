@@ -75,16 +75,23 @@ public final class Session implements Reconnector.Connection {
     CompletionStage<StatefulRedisConnection<String, String>> first = destination.commands().get();
     CompletionStage<StatefulRedisPubSubConnection<String, String>> second =
         subscribes ? destination.messages().get() : null;
-    return first.handle(
-        (commands, failure) -> {
-          if (failure == null) {
-            return new Session(destination, endpoint, master, commands, second);
-          }
-          if (second != null) {
-            second.thenCompose(StatefulRedisPubSubConnection::closeAsync);
-          }
-          throw Failures.at(destination.address(), failure);
-        });
+    CompletionStage<Session> opening =
+        first.handle(
+            (commands, failure) -> {
+              if (failure != null) {
+                throw Failures.at(destination.address(), failure);
+              }
+              return new Session(destination, endpoint, master, commands, second);
+            });
+    return second == null ? opening : Reconnector.endIfFailed(opening, () -> close(second));
+  }
+
+  /** Completes when the connection is closed, or could not be opened. */
+  private static CompletionStage<Void> close(
+      CompletionStage<StatefulRedisPubSubConnection<String, String>> messages) {
+    return messages
+        .thenCompose(StatefulRedisPubSubConnection::closeAsync)
+        .exceptionally(neverOpened -> null);
   }
 
   /** Completes when the role of the server is known. */
@@ -208,9 +215,6 @@ public final class Session implements Reconnector.Connection {
     messages.compareAndSet(
         null, CompletableFuture.failedStage(Failures.connectionLost(destination.address())));
     return first.thenCombine(
-        Objects.requireNonNull(messages.get())
-            .thenCompose(StatefulRedisPubSubConnection::closeAsync)
-            .exceptionally(neverOpened -> null),
-        (one, other) -> (Void) null);
+        close(Objects.requireNonNull(messages.get())), (one, other) -> (Void) null);
   }
 }
