@@ -346,10 +346,10 @@ abstract class CommandConnection implements ScriptExecutor, RedisConnectionState
     failures.onFailure(Reason.LOST, Failures.connectionLost(server));
   }
 
-  /** Closes the connection, and blocks as {@link Timeouts#awaitClosed} does. */
+  /** Closes the connection, and blocks as {@link Closing#await} does. */
   @Override
   public void close() {
-    Timeouts.awaitClosed(Stream.of(closeAsync()));
+    Closing.await(Stream.of(closeAsync()));
   }
 
   /** Closes the connection without blocking, so the connection's own I/O thread may call it. */
@@ -357,6 +357,6 @@ abstract class CommandConnection implements ScriptExecutor, RedisConnectionState
     connection.removeListener(this);
     endpoint.client().removeListener(this); // The client may be the caller's and live on.
     replies.connectionLost(address());
-    return connection.closeAsync();
+    return Closing.start(connection);
   }
 }

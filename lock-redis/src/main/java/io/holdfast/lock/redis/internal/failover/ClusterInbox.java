@@ -1,11 +1,11 @@
 package io.holdfast.lock.redis.internal.failover;
 
+import io.holdfast.lock.redis.internal.connection.Closing;
 import io.holdfast.lock.redis.internal.connection.Endpoint;
 import io.holdfast.lock.redis.internal.connection.FailureListener.Reason;
 import io.holdfast.lock.redis.internal.connection.Failures;
 import io.holdfast.lock.redis.internal.connection.KeepAlive;
 import io.holdfast.lock.redis.internal.connection.NettyTimeSource;
-import io.holdfast.lock.redis.internal.connection.Timeouts;
 import io.holdfast.lock.redis.internal.script.Inbox;
 import io.lettuce.core.cluster.RedisClusterClient;
 import io.lettuce.core.codec.StringCodec;
@@ -61,7 +61,7 @@ public final class ClusterInbox implements Inbox, Reconnector.Owner<ClusterInbox
 
     @Override
     public CompletionStage<Void> end() {
-      return connection.closeAsync();
+      return Closing.start(connection);
     }
   }
 
@@ -138,6 +138,6 @@ public final class ClusterInbox implements Inbox, Reconnector.Owner<ClusterInbox
 
   @Override
   public void close() {
-    Timeouts.awaitClosed(Stream.of(subscribers.close()));
+    Closing.await(Stream.of(subscribers.close()));
   }
 }

@@ -3,13 +3,13 @@ package io.holdfast.lock.redis.internal.failover;
 import io.holdfast.lock.redis.RedisNode;
 import io.holdfast.lock.redis.RedisScript;
 import io.holdfast.lock.redis.ServerFacts;
+import io.holdfast.lock.redis.internal.connection.Closing;
 import io.holdfast.lock.redis.internal.connection.ConnectFailure;
 import io.holdfast.lock.redis.internal.connection.Endpoint;
 import io.holdfast.lock.redis.internal.connection.FailureListener.Reason;
 import io.holdfast.lock.redis.internal.connection.Failures;
 import io.holdfast.lock.redis.internal.connection.NettyTimeSource;
 import io.holdfast.lock.redis.internal.connection.ServerConnection;
-import io.holdfast.lock.redis.internal.connection.Timeouts;
 import io.holdfast.lock.redis.internal.failover.Session.Subscription;
 import io.holdfast.lock.redis.internal.script.ClockStepDetector;
 import io.holdfast.lock.redis.internal.script.KeyListener;
@@ -136,7 +136,7 @@ public final class Master implements ScriptExecutor, RedisNode, Reconnector.Owne
     reconnector.start();
   }
 
-  /** Closes the connections, and blocks as {@link Timeouts#awaitClosed} does. */
+  /** Closes the connections, and blocks as {@link Closing#await} does. */
   @Override
   public void close() {
     closeAll(List.of(this));
@@ -144,7 +144,7 @@ public final class Master implements ScriptExecutor, RedisNode, Reconnector.Owne
 
   /** Closes all at the same time, because during an outage each may take a while. */
   public static void closeAll(List<Master> masters) {
-    Timeouts.awaitClosed(masters.stream().map(master -> master.reconnector.close()));
+    Closing.await(masters.stream().map(master -> master.reconnector.close()));
   }
 
   // ---- the state

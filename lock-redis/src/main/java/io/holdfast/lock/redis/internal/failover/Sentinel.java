@@ -1,5 +1,6 @@
 package io.holdfast.lock.redis.internal.failover;
 
+import io.holdfast.lock.redis.internal.connection.Closing;
 import io.holdfast.lock.redis.internal.connection.FailureListener.Reason;
 import io.holdfast.lock.redis.internal.connection.Failures;
 import io.holdfast.lock.redis.internal.connection.FlatOutput;
@@ -79,7 +80,7 @@ final class Sentinel implements Reconnector.Owner<Sentinel.Events> {
         reply
             .handle((answer, failure) -> connecting)
             .thenCompose(opened -> opened)
-            .thenCompose(StatefulRedisConnection::closeAsync)
+            .thenCompose(Closing::start)
             .handle((done, neverOpened) -> null);
     queries.add(closed);
     closed.thenRun(() -> queries.remove(closed));
@@ -139,7 +140,7 @@ final class Sentinel implements Reconnector.Owner<Sentinel.Events> {
 
     @Override
     public CompletionStage<Void> end() {
-      return connection.closeAsync();
+      return Closing.start(connection);
     }
   }
 

@@ -1,9 +1,9 @@
 package io.holdfast.lock.redis.internal.failover;
 
+import io.holdfast.lock.redis.internal.connection.Closing;
 import io.holdfast.lock.redis.internal.connection.Failures;
 import io.holdfast.lock.redis.internal.connection.NettyTimeSource;
 import io.holdfast.lock.redis.internal.connection.RedisAddress;
-import io.holdfast.lock.redis.internal.connection.Timeouts;
 import io.holdfast.lock.spi.BackendException;
 import io.lettuce.core.RedisClient;
 import io.lettuce.core.RedisURI;
@@ -219,6 +219,6 @@ public final class SentinelRoute implements Route {
   @Override
   public void close() {
     closed = true;
-    Timeouts.awaitClosed(sentinels.stream().map(Sentinel::close));
+    Closing.await(sentinels.stream().map(Sentinel::close));
   }
 }

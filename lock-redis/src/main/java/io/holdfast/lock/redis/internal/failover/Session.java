@@ -1,5 +1,6 @@
 package io.holdfast.lock.redis.internal.failover;
 
+import io.holdfast.lock.redis.internal.connection.Closing;
 import io.holdfast.lock.redis.internal.connection.Endpoint;
 import io.holdfast.lock.redis.internal.connection.FailureListener.Reason;
 import io.holdfast.lock.redis.internal.connection.Failures;
@@ -89,9 +90,7 @@ public final class Session implements Reconnector.Connection {
   /** Completes when the connection is closed, or could not be opened. */
   private static CompletionStage<Void> close(
       CompletionStage<StatefulRedisPubSubConnection<String, String>> messages) {
-    return messages
-        .thenCompose(StatefulRedisPubSubConnection::closeAsync)
-        .exceptionally(neverOpened -> null);
+    return messages.thenCompose(Closing::start).exceptionally(neverOpened -> null);
   }
 
   /** Completes when the role of the server is known. */

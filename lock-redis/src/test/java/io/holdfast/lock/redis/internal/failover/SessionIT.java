@@ -3,10 +3,12 @@ package io.holdfast.lock.redis.internal.failover;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.lock.redis.internal.connection.Endpoint;
+import io.holdfast.lock.redis.testing.LogWarnings;
 import io.holdfast.lock.spi.BackendException;
 import io.holdfast.server.embedded.InMemoryRedis;
 import io.lettuce.core.RedisClient;
 import io.lettuce.core.RedisConnectionException;
+import io.lettuce.core.api.StatefulRedisConnection;
 import io.lettuce.core.pubsub.StatefulRedisPubSubConnection;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -16,9 +18,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /**
- * An attempt to connect whose connection for commands is refused while the one for messages is
- * still being opened. A client shuts down when its attempts have ended, and would close that
- * connection a second time.
+ * Lettuce warns of a connection that is closed twice, and a client that shuts down closes all that
+ * it still has.
  */
 class SessionIT {
 
@@ -35,22 +36,25 @@ class SessionIT {
     server.close();
   }
 
-  private CompletionStage<Session> open() {
+  private CompletionStage<Session> open(
+      CompletionStage<StatefulRedisConnection<String, String>> commands) {
     Endpoint endpoint = new Endpoint("server", client, TIMEOUT, "holdfast:");
     return Session.open(
-        new Route.Destination(
-            "server",
-            () -> CompletableFuture.failedStage(new RedisConnectionException("refused")),
-            () -> messages),
+        new Route.Destination("server", () -> commands, () -> messages),
         endpoint,
         new Master(Route.through(client, "server"), endpoint, TIMEOUT),
         true);
   }
 
+  private CompletionStage<Session> refusedAttempt() {
+    return open(CompletableFuture.failedStage(new RedisConnectionException("refused")));
+  }
+
   @Test
   void failedAttempt_endsAfterItsConnectionForMessagesIsClosed() {
     StatefulRedisPubSubConnection<String, String> connection = client.connectPubSub();
-    CompletionStage<Boolean> openAtTheEnd = open().handle((none, failure) -> connection.isOpen());
+    CompletionStage<Boolean> openAtTheEnd =
+        refusedAttempt().handle((none, failure) -> connection.isOpen());
 
     messages.complete(connection);
 
@@ -59,7 +63,7 @@ class SessionIT {
 
   @Test
   void failedAttempt_whoseConnectionForMessagesFailsToo_reportsTheFirstFailure() {
-    CompletionStage<Session> attempt = open();
+    CompletionStage<Session> attempt = refusedAttempt();
 
     messages.completeExceptionally(new RedisConnectionException("reset"));
 
@@ -69,5 +73,19 @@ class SessionIT {
         .havingCause()
         .isInstanceOf(BackendException.class)
         .withMessageContaining("refused");
+  }
+
+  @Test
+  void end_afterTheClientWasShutDown_logsNoWarning() {
+    messages.complete(client.connectPubSub());
+    Session session =
+        open(CompletableFuture.completedStage(client.connect())).toCompletableFuture().join();
+    client.shutdown();
+
+    try (LogWarnings lettuce = new LogWarnings("io.lettuce")) {
+      assertThat(session.end()).succeedsWithin(TIMEOUT);
+
+      assertThat(lettuce.soFar()).isEmpty();
+    }
   }
 }
