@@ -110,8 +110,9 @@
     <mariadb.version>3.5.10</mariadb.version>
     <postgresql.version>42.7.13</postgresql.version>
 
-    <!-- The compiler has to know the JDK that it runs on; the classes also run in older applications. -->
-    <kotlin.version>2.2.21</kotlin.version>
+    <!-- The compiler has to know the JDK that it runs on; the classes also run in older applications.
+         Since 2.3 the plugin loads the compiler once for all modules. -->
+    <kotlin.version>2.3.21</kotlin.version>
     <kotlin.language.version>1.9</kotlin.language.version>
     <!-- Coroutines and flows under a lock, in lock-kotlin. -->
     <coroutines.version>1.8.1</coroutines.version>
