@@ -20,6 +20,7 @@
     <signatures.internal>.*\.internal\..*</signatures.internal>
     <!-- Most of them wait for servers and failovers. -->
     <it.forks>7</it.forks>
+    <test.parallelism>8</test.parallelism>
   </properties>
 
   <dependencies>
