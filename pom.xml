@@ -158,6 +158,9 @@
     <!-- The same of integration tests, which wait for servers and time more than they compute. -->
     <it.forks>3</it.forks>
 
+    <!-- The same for lock-redis. The profile "ci" has more of its tests, and more JVMs for them. -->
+    <redis.it.forks>5</redis.it.forks>
+
     <!-- How many tests of one class run at a time in each JVM, where the class allows it. -->
     <test.parallelism>4</test.parallelism>
 
@@ -804,6 +807,7 @@
         <jacoco.skip>false</jacoco.skip>
         <signatures.skip>${skipTests}</signatures.skip>
         <test.verifier></test.verifier>
+        <redis.it.forks>7</redis.it.forks>
       </properties>
     </profile>
     <profile>

@@ -23,12 +23,14 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** A backend with a protocol of its own, beside an ordinary client that holds a lock. */
 @DisplayName("[embedded]")
 @ExtendWith(RedisWarmUp.class)
+@Tag("ci")
 class ClientRequestsIT implements LeaseListener {
 
   private static final String INBOX = "holdfast:inbox:own";

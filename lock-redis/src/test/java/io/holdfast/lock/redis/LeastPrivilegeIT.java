@@ -37,6 +37,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A Redis user with the minimal permissions for locks. */
 @DisplayName("[real] ACL")
+@Tag("ci")
 class LeastPrivilegeIT extends ServerFixture {
 
   private String uri;
@@ -122,7 +123,6 @@ class LeastPrivilegeIT extends ServerFixture {
   }
 
   @Test
-  @Tag("ci")
   void minimalPermissions_withClusterTopology_allowCluster() throws Exception {
     try (RealRedisCluster cluster = RealRedisCluster.start(2)) {
       RedisLocks.Builder builder = RedisContract.patient().cluster();

@@ -24,6 +24,7 @@ import org.junit.jupiter.params.provider.EnumSource.Mode;
 @DisplayName("[real] Managed Redis")
 @EnabledIf("io.holdfast.server.testing.RealRedis#isVersion7") // Redis 6 cannot refuse subcommands.
 @Timeout(value = 5, unit = MINUTES)
+@Tag("ci")
 class ManagedRedisIT {
 
   @Test
@@ -37,7 +38,6 @@ class ManagedRedisIT {
 
   @ParameterizedTest
   @EnumSource(mode = Mode.EXCLUDE, names = "ELASTICACHE_SERVERLESS")
-  @Tag("ci")
   void allKindsOfLocks_workOnEachService(ManagedRedis service) throws Exception {
     try (ManagedRedis.Model redis = service.start();
         LockClient one = redis.client().connect();

@@ -22,12 +22,14 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** A node that starts, stops and restarts. */
 @DisplayName("[embedded]")
 @ExtendWith(RedisWarmUp.class)
+@Tag("ci")
 class RedisNodesIT {
 
   private static final Duration TIMEOUT = Duration.ofSeconds(10);

@@ -27,6 +27,7 @@ import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -177,6 +178,7 @@ class QuorumAdminIT {
   }
 
   @Test
+  @Tag("ci")
   void forceRelease_ofALockOnOneNode_hasATokenBelowThatOfOtherNodes() throws Exception {
     try (Lease lease = heldByBilling()) {
       onNode(2, node -> node.incrby("holdfast:fence", Duration.ofHours(1).toNanos() / 1_000));

@@ -24,6 +24,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 /** The contract of lists on a quorum, and which nodes have to have a lock. */
 @DisplayName("[embedded] Lists on a quorum")
 @ExtendWith(QuorumWarmUp.class)
+@Tag("ci")
 class QuorumListIT extends ListContractTest {
 
   private static List<InMemoryRedis> servers;

@@ -91,6 +91,7 @@ class ConnectionIT {
   }
 
   @Test
+  @Tag("ci")
   void tls_besideAUri_isUsed() {
     TlsCertificate certificate = TlsCertificate.selfSigned("127.0.0.1");
     try (InMemoryRedis server = InMemoryRedis.builder().tls(certificate).start()) {

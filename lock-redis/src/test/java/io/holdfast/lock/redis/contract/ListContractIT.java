@@ -22,6 +22,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 
 /** The contract of lists on one server, with Sentinels and in a cluster. */
 @ExtendWith(RedisWarmUp.class)
+@Tag("ci")
 class ListContractIT {
 
   private static final String HAS_REDIS = "io.holdfast.server.testing.RealRedis#isAvailable";
@@ -110,7 +111,6 @@ class ListContractIT {
 
   @Nested
   @DisplayName("[embedded] in a cluster")
-  @Tag("ci")
   class Cluster extends OnRedis {
     private static ClusterTopology cluster;
 

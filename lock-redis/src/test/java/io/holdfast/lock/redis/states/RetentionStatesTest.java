@@ -50,6 +50,7 @@ class RetentionStatesTest {
           11 | untracking writes nothing | redis.call('SET', key, '') | "" | a key stays in the tracking table
           10 | only the release of a retained lock untracks | if ARGV[8] ~= '0' then | if wasRetained then | a key stays in the tracking table
           """)
+  @Tag("ci")
   void plantedBug_isFound_withTheShortestPath(
       int steps, String bug, String right, String wrong, String violation) {
     RetentionModel model = new RetentionModel(text -> text.replace(right, wrong), false, 3);

@@ -56,6 +56,7 @@ class ClusterTopologyIT {
   }
 
   @Test
+  @Tag("ci")
   void master_isIsolated_losesWritesMadeBeforeItNoticed() {
     InMemoryRedis former = cluster.masterOf(KEY);
     InMemoryRedis replica = cluster.replicasOf(former).get(0);

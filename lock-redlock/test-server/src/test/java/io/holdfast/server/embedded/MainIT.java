@@ -255,6 +255,7 @@ class MainIT {
   }
 
   @Test
+  @Tag("ci")
   void debug_hangOrCrash_isReported() {
     try (ServerProcess server =
             ServerProcess.start(dir, "--port", port, "--enable-debug-command", "yes");
@@ -281,6 +282,7 @@ class MainIT {
   }
 
   @Test
+  @Tag("ci")
   void debugRestart_restartsInTheSameProcess_withSavedData() throws IOException {
     Path conf = conf("port " + port + "\nenable-debug-command yes\nsave 900 1\n");
     try (ServerProcess server = ServerProcess.start(dir, conf.toString())) {

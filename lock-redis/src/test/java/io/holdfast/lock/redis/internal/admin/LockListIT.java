@@ -186,6 +186,7 @@ class LockListIT {
     }
 
     @Test
+    @Tag("ci")
     void list_withMoreLocksThanTheLimit_hasTheFirstByName() {
       LockClient one = connect();
       LockClient other = connect();

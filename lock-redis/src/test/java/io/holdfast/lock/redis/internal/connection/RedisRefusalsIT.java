@@ -76,6 +76,7 @@ class RedisRefusalsIT {
     // ---- transient failures: retried until the deadline
 
     @Test
+    @Tag("ci")
     void outOfMemory_isReported_andHeldLeasesAreStillRenewedAndReleased() throws Exception {
       LockClient client = connect();
       Lease held = client.lock("held", RENEWED).acquire();

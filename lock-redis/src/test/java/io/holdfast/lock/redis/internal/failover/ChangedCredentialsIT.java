@@ -182,6 +182,7 @@ class ChangedCredentialsIT extends ServerFixture {
   }
 
   @Test
+  @Tag("ci")
   void outdatedPassword_isLoggedOnce_withoutAnyRequest() {
     try (LogWarnings warnings = new LogWarnings("io.holdfast.lock.redis.LettuceMaster")) {
       connect(RedisContract.patient().uri("redis://app:first@127.0.0.1:" + server.port()));

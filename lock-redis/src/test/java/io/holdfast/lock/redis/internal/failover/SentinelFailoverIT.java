@@ -27,6 +27,7 @@ import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIf;
@@ -107,6 +108,7 @@ class SentinelFailoverIT {
   }
 
   @Test
+  @Tag("ci")
   void unresponsiveMaster_isReplacedByMasterFromSentinel() throws Exception {
     try (LockClient client = connect()) {
       Lease lease = client.lock(NAME).acquire();
@@ -150,6 +152,7 @@ class SentinelFailoverIT {
 
   /** Otherwise Lettuce may close the connection of the query twice, and warns of that. */
   @Test
+  @Tag("ci")
   void close_waitsForAQueryInFlight() throws Exception {
     try (RedisClient client = RedisClient.create()) {
       CompletableFuture<Void> subscribed = new CompletableFuture<>();

@@ -241,6 +241,7 @@ class ReplicationIT {
 
   @Test
   @Timeout(value = 5, unit = MINUTES)
+  @Tag("ci")
   void acknowledgedLock_survivesFailoverToThatReplica() throws Exception {
     try (Topology topology = Topology.primaryWithReplicas(1);
         LockClient client =

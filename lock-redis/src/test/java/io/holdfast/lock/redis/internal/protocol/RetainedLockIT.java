@@ -270,6 +270,7 @@ class RetainedLockIT {
     }
 
     @Test
+    @Tag("ci")
     void idleLockOfDeadClient_isFreeAfterThirdOfLeaseTime() throws Exception {
       FaultyRedis link = link();
       LockOptions sixSeconds = RETAINED.toBuilder().leaseTime(Duration.ofSeconds(6)).build();

@@ -17,6 +17,7 @@ import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -106,6 +107,7 @@ class TlsIT {
     }
 
     @Test
+    @Tag("ci")
     void connect_toPortWithoutTls_reportsTls() {
       TlsCertificate certificate = serverFor("127.0.0.1");
       int plainPort = server.port();

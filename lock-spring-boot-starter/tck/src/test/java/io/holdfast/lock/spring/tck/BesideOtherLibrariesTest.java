@@ -46,6 +46,7 @@ import org.springframework.util.ClassUtils;
 /** Adding the starter changes nothing else in an application. */
 @ExtendWith(OutputCaptureExtension.class)
 @SuppressWarnings("rawtypes") // LockRegistry is generic only in Spring Integration 7.
+@Tag("ci")
 class BesideOtherLibrariesTest extends LockTck {
 
   /** Would come after the starter's by its name. */

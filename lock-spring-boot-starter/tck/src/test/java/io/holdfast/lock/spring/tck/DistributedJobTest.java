@@ -564,6 +564,7 @@ class DistributedJobTest {
   }
 
   @Test
+  @Tag("ci")
   void redisAwayForTooLong_failsTheCall() {
     ConfigurableApplicationContext instance =
         start(Delay.class, "job.delay=1s", "holdfast.lock.redis.request-timeout=200ms");

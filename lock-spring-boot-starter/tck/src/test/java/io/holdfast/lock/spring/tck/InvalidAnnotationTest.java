@@ -9,6 +9,7 @@ import io.holdfast.lock.spring.LockKind;
 import io.holdfast.lock.spring.OnFailure;
 import java.util.concurrent.Future;
 import java.util.function.Supplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
@@ -18,6 +19,7 @@ import org.springframework.context.annotation.Lazy;
 import org.springframework.core.PriorityOrdered;
 
 /** Invalid annotations, which fail the start with a description of the problem. */
+@Tag("ci")
 class InvalidAnnotationTest extends LockTck {
 
   private static void assertRejected(Class<?> bean, String problem, String action) {

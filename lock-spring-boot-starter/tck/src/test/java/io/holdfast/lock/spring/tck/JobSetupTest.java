@@ -49,6 +49,7 @@ import org.springframework.scheduling.config.ScheduledTaskRegistrar;
 import org.springframework.scheduling.config.TaskSchedulerRouter;
 
 /** Jobs with Spring's own schedulers and on each deployment, and those that are refused. */
+@Tag("ci")
 class JobSetupTest extends LockTck {
 
   @EnableScheduling

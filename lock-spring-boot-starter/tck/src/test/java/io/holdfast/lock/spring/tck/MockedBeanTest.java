@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.holdfast.lock.spring.DistributedLock;
 import io.holdfast.lock.spring.LockAssert;
 import io.holdfast.lock.spring.test.AutoConfigureInMemoryLocks;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.test.context.SpringBootTest;
 import org.springframework.context.annotation.Bean;
@@ -17,6 +18,7 @@ import org.springframework.test.context.bean.override.mockito.MockitoSpyBean;
     classes = MockedBeanTest.Application.class,
     properties = "spring.main.banner-mode=off")
 @AutoConfigureInMemoryLocks
+@Tag("ci")
 class MockedBeanTest {
 
   @Configuration(proxyBeanMethods = false)

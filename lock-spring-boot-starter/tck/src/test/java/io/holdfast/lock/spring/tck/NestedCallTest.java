@@ -15,6 +15,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import org.assertj.core.api.InstanceOfAssertFactories;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import reactor.core.publisher.Flux;
@@ -191,6 +192,7 @@ class NestedCallTest extends LockTck {
   }
 
   @Test
+  @Tag("ci")
   void callInAnotherApplication_doesNotShareTheLock() {
     nesting()
         .run(

@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.context.ConfigurableApplicationContext;
 
@@ -26,6 +27,7 @@ import org.springframework.context.ConfigurableApplicationContext;
  * What an application got from its lock client before its context was stopped and started again, as
  * the test framework does with a context that no test uses, and CRaC after a checkpoint.
  */
+@Tag("ci")
 class RestartTest extends LockTck {
 
   /** Records its callbacks. */

@@ -9,6 +9,7 @@ import io.holdfast.lock.spring.autoconfigure.LockAnnotationAutoConfiguration;
 import io.holdfast.lock.spring.autoconfigure.LockAutoConfiguration;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
@@ -22,6 +23,7 @@ import org.springframework.data.redis.connection.jedis.JedisConnectionFactory;
 import org.springframework.data.redis.connection.lettuce.LettuceConnectionFactory;
 
 /** The console output of an application that fails to start because of its locks. */
+@Tag("ci")
 class StartupFailureTest extends LockTck {
 
   @Configuration(proxyBeanMethods = false)

@@ -26,6 +26,7 @@ import java.util.function.Consumer;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.springframework.beans.factory.annotation.Autowired;
@@ -298,6 +299,7 @@ abstract class FencedTransactionContract {
 
   /** A client of an earlier version locks the row for its whole transaction. */
   @Test
+  @Tag("ci")
   void claim_ofARowThatStaysLocked_endsWithTheTimeoutAndItsCause() throws SQLException {
     books.locked(books::entries);
     try (Connection older = ledger.getConnection()) {
