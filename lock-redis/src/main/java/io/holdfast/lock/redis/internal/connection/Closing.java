@@ -36,6 +36,12 @@ public final class Closing {
         : connection.closeAsync();
   }
 
+  /** Closes the connection once it is open. Completes normally, also if it could not be opened. */
+  public static CompletionStage<Void> whenOpened(
+      CompletionStage<? extends StatefulConnection<?, ?>> connecting) {
+    return connecting.thenCompose(Closing::start).exceptionally(neverOpened -> null);
+  }
+
   /**
    * Blocks until connections are closed or a limit has passed. Before that their client must not
    * shut down. An interrupt does not end the wait, and the thread stays interrupted.

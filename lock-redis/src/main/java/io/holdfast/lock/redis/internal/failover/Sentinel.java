@@ -77,11 +77,7 @@ final class Sentinel implements Reconnector.Owner<Sentinel.Events> {
     CompletionStage<MasterAddress> reply =
         connecting.thenCompose(connection -> master(connection.async()));
     CompletionStage<?> closed =
-        reply
-            .handle((answer, failure) -> connecting)
-            .thenCompose(opened -> opened)
-            .thenCompose(Closing::start)
-            .handle((done, neverOpened) -> null);
+        reply.handle((answer, failure) -> connecting).thenCompose(Closing::whenOpened);
     queries.add(closed);
     closed.thenRun(() -> queries.remove(closed));
     return Timeouts.copy(

@@ -84,13 +84,9 @@ public final class Session implements Reconnector.Connection {
               }
               return new Session(destination, endpoint, master, commands, second);
             });
-    return second == null ? opening : Reconnector.endIfFailed(opening, () -> close(second));
-  }
-
-  /** Completes when the connection is closed, or could not be opened. */
-  private static CompletionStage<Void> close(
-      CompletionStage<StatefulRedisPubSubConnection<String, String>> messages) {
-    return messages.thenCompose(Closing::start).exceptionally(neverOpened -> null);
+    return second == null
+        ? opening
+        : Reconnector.endIfFailed(opening, () -> Closing.whenOpened(second));
   }
 
   /** Completes when the role of the server is known. */
@@ -214,6 +210,6 @@ public final class Session implements Reconnector.Connection {
     messages.compareAndSet(
         null, CompletableFuture.failedStage(Failures.connectionLost(destination.address())));
     return first.thenCombine(
-        close(Objects.requireNonNull(messages.get())), (one, other) -> (Void) null);
+        Closing.whenOpened(Objects.requireNonNull(messages.get())), (one, other) -> (Void) null);
   }
 }
