@@ -155,10 +155,10 @@
     <!-- How many JVMs share the unit tests of a module; each takes seconds to load and compile. -->
     <test.forks>2</test.forks>
 
-    <!-- The same of integration tests, which wait for servers and time more than they compute. -->
-    <it.forks>3</it.forks>
+    <!-- The same of integration tests. The profile "ci" has more of those that mostly wait, and more JVMs. -->
+    <it.forks>2</it.forks>
 
-    <!-- The same for lock-redis. The profile "ci" has more of its tests, and more JVMs for them. -->
+    <!-- The same for lock-redis, which has most of them. -->
     <redis.it.forks>5</redis.it.forks>
 
     <!-- How many tests of one class run at a time in each JVM, where the class allows it. -->
@@ -807,6 +807,7 @@
         <jacoco.skip>false</jacoco.skip>
         <signatures.skip>${skipTests}</signatures.skip>
         <test.verifier></test.verifier>
+        <it.forks>4</it.forks>
         <redis.it.forks>7</redis.it.forks>
       </properties>
     </profile>

@@ -17,8 +17,6 @@
 
   <properties>
     <module.name>io.holdfast.lock.redlock</module.name>
-    <!-- Most of these tests wait, and the modules of the starter wait for them. -->
-    <it.forks>4</it.forks>
     <test.parallelism>8</test.parallelism>
   </properties>
 

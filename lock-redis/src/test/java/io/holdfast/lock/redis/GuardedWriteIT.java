@@ -12,6 +12,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** The guarded write from docs/fencing.md, run by the caller's own Redis client. */
 class GuardedWriteIT {
@@ -34,6 +36,7 @@ class GuardedWriteIT {
     }
   }
 
+  @Execution(ExecutionMode.CONCURRENT) // Each test has its own server, and mostly waits.
   abstract static class Writes extends ServerFixture {
 
     private static final String DATA = "{order:42}";

@@ -31,10 +31,13 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** What operators see of the locks of a quorum, and the holder in the message of a timeout. */
 @Timeout(value = 5, unit = MINUTES)
 @ExtendWith(QuorumWarmUp.class)
+@Execution(ExecutionMode.CONCURRENT) // Each test has its own servers, and mostly waits.
 class QuorumAdminIT {
 
   private static final LockOptions PATIENT =

@@ -22,8 +22,11 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 @ExtendWith(QuorumWarmUp.class)
+@Execution(ExecutionMode.CONCURRENT) // Each test has its own servers, and mostly waits.
 class QuorumMetricsIT {
 
   private final List<InMemoryRedis> servers =

@@ -27,6 +27,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /**
  * The data and messages of clients have the format in format-1.txt, so that clients of other
@@ -52,6 +54,7 @@ class StoredFormatIT {
     }
   }
 
+  @Execution(ExecutionMode.CONCURRENT) // Each test has its own server, and mostly waits.
   abstract static class StoredFormat extends ServerFixture {
 
     private static final LockOptions OPTIONS =

@@ -24,6 +24,8 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** The holder in the message of a timeout. */
 public class HolderInMessageIT {
@@ -47,6 +49,7 @@ public class HolderInMessageIT {
     }
   }
 
+  @Execution(ExecutionMode.CONCURRENT) // Each test has its own server, and mostly waits.
   public abstract static class Messages extends ServerFixture {
 
     private static final LockOptions BRIEF =

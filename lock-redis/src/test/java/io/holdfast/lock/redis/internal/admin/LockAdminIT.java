@@ -28,6 +28,8 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -52,6 +54,7 @@ class LockAdminIT {
     }
   }
 
+  @Execution(ExecutionMode.CONCURRENT) // Each test has its own server, and mostly waits.
   abstract static class Admin extends ServerFixture {
 
     @Test

@@ -33,6 +33,8 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** The list of the locks of all clients. */
 class LockListIT {
@@ -56,6 +58,7 @@ class LockListIT {
     }
   }
 
+  @Execution(ExecutionMode.CONCURRENT) // Each test has its own server, and mostly waits.
   abstract static class Lists extends ServerFixture {
 
     /** Keeps the leases, because an unreferenced one would be reported as leaked. */

@@ -33,6 +33,8 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** Locks that a client retains after their release until another client waits. */
 class RetainedLockIT {
@@ -56,6 +58,7 @@ class RetainedLockIT {
     }
   }
 
+  @Execution(ExecutionMode.CONCURRENT) // Each test has its own server, and mostly waits.
   abstract static class RetainedLock extends ServerFixture {
 
     /** The times are so long that no lock expires during a test. */
