@@ -106,8 +106,9 @@ final class KeyStores {
         });
   }
 
+  /** The store is never saved, so PKCS12 would hash its empty password 10,000 times in vain. */
   private static KeyStore emptyStore() throws GeneralSecurityException, IOException {
-    KeyStore store = KeyStore.getInstance("PKCS12");
+    KeyStore store = KeyStore.getInstance("JKS");
     store.load(null, null);
     return store;
   }
