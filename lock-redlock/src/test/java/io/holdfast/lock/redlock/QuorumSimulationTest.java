@@ -154,6 +154,7 @@ class QuorumSimulationTest {
 
   @ParameterizedTest
   @MethodSource("seeds")
+  @Tag("ci")
   void lock_withOneFaultyMasterAtATime_staysExclusiveAndAvailable(long seed) {
     World world = new World(seed, new Masters(5));
     int period = (int) Masters.MAX_LEASE.plusSeconds(5).dividedBy(STEP);

@@ -74,6 +74,7 @@ class PersistenceLabIT {
 
   @Test
   @Timeout(value = 10, unit = TimeUnit.MINUTES)
+  @Tag("ci")
   void lock_onAServerThatSyncsEachWrite_outlastsARestartWithinItsLeaseTime(@TempDir Path dir)
       throws InterruptedException {
     long start = System.nanoTime();

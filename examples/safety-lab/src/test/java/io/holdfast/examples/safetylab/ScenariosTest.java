@@ -32,6 +32,7 @@ class ScenariosTest {
   }
 
   @Test
+  @Tag("ci")
   void longWork_isSafeWithAWatchdog() {
     assertVerdicts(Scenario.LONG_WORK, DATA_LOST, EXCLUSIVE, EXCLUSIVE, EXCLUSIVE);
   }
@@ -54,6 +55,7 @@ class ScenariosTest {
   }
 
   @Test
+  @Tag("ci")
   void longPause_isSafeOnlyWithFencing() {
     assertVerdicts(Scenario.LONG_PAUSE, DATA_LOST, DATA_LOST, DATA_LOST, REFUSED);
   }

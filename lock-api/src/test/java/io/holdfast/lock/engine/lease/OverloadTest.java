@@ -33,6 +33,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -142,6 +143,7 @@ class OverloadTest {
   }
 
   @Test
+  @Tag("ci")
   void readersOfAFreeLock_allGetIt_alsoAfterTheirWaitTime() {
     List<CompletableFuture<Lease>> calls =
         burst(i -> client.readWriteLock("job").readLock().acquireAsync());

@@ -13,6 +13,7 @@ import java.util.IntSummaryStatistics;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -71,6 +72,7 @@ class CommandCountTest extends VirtualServerFixture {
   }
 
   @Test
+  @Tag("ci")
   void waitersOfFourClients_takeOneCommandPerAcquisition_andAreServedEvenly() {
     List<DistributedLock> locks = Stream.generate(() -> connect().lock(NAME)).limit(4).toList();
 

@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -49,6 +50,7 @@ class PlannedSwitchSimulationTest {
 
   /** The planted bug: leases from the old master are not checked on the new one. */
   @Test
+  @Tag("ci")
   void plantedBug_ofNotCheckingLeasesAfterSwitch_isFound() {
     int overlaps = 0;
     for (int seed = 0; seed < SEEDS && overlaps == 0; seed++) {

@@ -8,6 +8,7 @@ import io.holdfast.server.testing.VirtualServer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class BlockedClientsTest {
@@ -226,6 +227,7 @@ class BlockedClientsTest {
   }
 
   @Test
+  @Tag("ci")
   void unblock_chainOfClientsThatUnblockTheNext_unblocksAll() {
     List<VirtualClient> chain = new ArrayList<>();
     for (int i = 0; i < MANY; i++) {

@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Checks that links and file names in the documents are valid. */
@@ -55,6 +56,7 @@ class LinksTest {
   }
 
   @Test
+  @Tag("ci")
   void comments_namePagesThatExist() {
     List<String> missing = new ArrayList<>();
     for (Path source : Repository.files(Repository.ROOT, ".java")) {

@@ -14,6 +14,7 @@ import liquibase.precondition.core.PreconditionContainer.FailOption;
 import liquibase.resource.ClassLoaderResourceAccessor;
 import org.flywaydb.core.Flyway;
 import org.flywaydb.core.api.output.MigrateResult;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The scripts for migration tools create the table. */
@@ -34,6 +35,7 @@ class MigrationToolTest {
   }
 
   @Test
+  @Tag("ci")
   void liquibase_createsTheTable() throws Exception {
     try (Connection connection = DriverManager.getConnection("jdbc:h2:mem:liquibase")) {
       new Liquibase(
