@@ -106,7 +106,7 @@ final class KeyStores {
         });
   }
 
-  /** The store is never saved, so PKCS12 would hash its empty password 10,000 times in vain. */
+  /** Not PKCS12, which hashes the password 10,000 times: this store has none and is not saved. */
   private static KeyStore emptyStore() throws GeneralSecurityException, IOException {
     KeyStore store = KeyStore.getInstance("JKS");
     store.load(null, null);
