@@ -11,7 +11,11 @@ import org.springframework.context.ApplicationContext;
 class LockClientHolderTest extends HolderContract {
 
   static final LockOptions OPTIONS =
-      LockOptions.builder().waitTime(Duration.ofMinutes(5)).maxHold(LONG_TIME).build();
+      LockOptions.builder()
+          .leaseTime(LockTck.LEASE_TIME)
+          .waitTime(Duration.ofMinutes(5))
+          .maxHold(LONG_TIME)
+          .build();
 
   @Override
   Way way(ApplicationContext context) {
