@@ -75,10 +75,13 @@ class OwnClassPathTest extends LockTck {
 
       assertThat(classPath.loaded("org.springframework")).isNotEmpty();
       assertThat(classPath.loaded("io.lettuce")).isEmpty();
-      // Spring Boot checks for this class before it evaluates any property.
+      // Spring Boot loads these before any property is evaluated: a condition, and an initializer.
       assertThat(classPath.loaded("io.holdfast.lock"))
           .filteredOn(name -> !name.startsWith(Bare.class.getName()))
-          .containsExactly(LockClient.class.getName());
+          .containsExactlyInAnyOrder(
+              LockClient.class.getName(),
+              "io.holdfast.lock.spring.autoconfigure.BootVersionCheck",
+              "io.holdfast.lock.spring.autoconfigure.LockSetupException");
     }
   }
 
