@@ -29,7 +29,7 @@ public class Shop {
     return "shipped " + id;
   }
 
-  /** If this call is paused and a newer holder uses the database, its write is rolled back. */
+  /** If this call is paused and a newer holder uses the database, its write is refused. */
   @PostMapping("/accounts/{id}/deposits")
   @DistributedLock(name = "account", key = "#{#id}", fenced = true)
   @Transactional

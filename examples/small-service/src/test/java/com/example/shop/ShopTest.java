@@ -34,7 +34,8 @@ class ShopTest {
   @Test
   void deposit_afterANewerHolder_isRefused() {
     shop.deposit(1, 10);
-    // A newer holder leaves a greater token in this table.
+    // A newer holder leaves a greater token in this table. Holdfast will log a warning, because
+    // Redis has not issued this one.
     database.sql("UPDATE holdfast_fence SET token = token * 2").update();
 
     assertThatThrownBy(() -> shop.deposit(1, 5)).isInstanceOf(StaleFencingTokenException.class);
