@@ -115,6 +115,7 @@ final class ValkeyClusterNode implements AutoCloseable {
     String command = words.get(0).toUpperCase(Locale.ROOT);
     return switch (command) {
       case "HELLO" -> HELLO;
+      case "CLIENT" -> "+OK\r\n"; // The oldest Lettuce does not connect if SETINFO is refused.
       case "INFO" -> "$" + INFO.length() + "\r\n" + INFO + "\r\n";
       case "SUBSCRIBE" ->
           words.stream()
