@@ -35,7 +35,8 @@ final class LockedMethodReport implements ApplicationListener<ContextRefreshedEv
   public void onApplicationEvent(ContextRefreshedEvent event) {
     ApplicationContext refreshed = event.getApplicationContext();
     if (refreshed == context) {
-      LOG.info("Methods with @DistributedLock: {}", verification.lockedMethods());
+      LOG.info(
+          "Methods with @DistributedLock or @DistributedJob: {}", verification.lockedMethods());
     } else if (refreshed.getAutowireCapableBeanFactory()
             instanceof ConfigurableListableBeanFactory beans
         && beans.getBeanNamesForType(LockVerification.class, true, false).length == 0) {

@@ -149,7 +149,7 @@ class ConfigurationWarningTest extends LockTck {
             application()
                 .withBean(Impatient.class)
                 .run(context -> assertThat(context).hasNotFailed()));
-    assertThat(output).contains("Methods with @DistributedLock: 1");
+    assertThat(output).contains("Methods with @DistributedLock or @DistributedJob: 1");
   }
 
   private static void logInfo(Runnable test) {
