@@ -31,7 +31,8 @@ record Arguments(
         --only TEXT   only the cases with that text in their titles
         --quick       takes four minutes instead of twenty; only on redis-server
         --smoke       only checks that it runs; the figures are meaningless
-        --beside DIR  also measures the version of Holdfast whose jars are there
+        --beside DIR  also measures the version of Holdfast whose jars are there, in the
+                      cases on free locks, handover, renewals and the healthy quorum
         --out DIR     where to write results.md, results.json and results.svg
                       (default examples/verification/benchmarks/target/results)
         --help        show this text

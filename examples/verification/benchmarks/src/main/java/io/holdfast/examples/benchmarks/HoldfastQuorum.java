@@ -20,16 +20,20 @@ record HoldfastQuorum(RedLockClient locks) implements QuorumSubject {
     return open("holdfast", servers);
   }
 
-  /** Opens the lock and waits until all masters vote. */
   static HoldfastQuorum open(String keyPrefix, List<ServerProcess> servers) {
+    return connect(keyPrefix, servers.stream().map(ServerProcess::uri).toArray(String[]::new));
+  }
+
+  /** Opens the lock and waits until all masters vote. */
+  static HoldfastQuorum connect(String keyPrefix, String[] uris) {
     RedLockClient locks =
         RedLocks.builder()
             .keyPrefix(keyPrefix)
-            .uris(servers.stream().map(ServerProcess::uri).toList())
+            .uris(List.of(uris))
             .defaultOptions(LockOptions.builder().leaseTime(LEASE_TIME).build())
             .connect();
     try {
-      while (locks.status().voting() < servers.size()) {
+      while (locks.status().voting() < uris.length) {
         Pause.of(TIMEOUT);
       }
       return new HoldfastQuorum(locks);

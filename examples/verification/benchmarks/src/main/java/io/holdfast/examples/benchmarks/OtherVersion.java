@@ -21,7 +21,14 @@ final class OtherVersion extends URLClassLoader {
   static final String NAME = "other Holdfast";
 
   private static final List<String> CALLERS =
-      List.of(Holdfast.class.getName(), HoldfastLeases.class.getName());
+      Stream.of(
+              Holdfast.class,
+              HoldfastLeases.class,
+              HoldfastQuorum.class,
+              Pause.class,
+              BenchmarkException.class)
+          .map(Class::getName)
+          .toList();
 
   private OtherVersion(List<URL> classPath) {
     super(classPath.toArray(URL[]::new), OtherVersion.class.getClassLoader());
@@ -58,6 +65,14 @@ final class OtherVersion extends URLClassLoader {
 
   LeaseHolder leases(ServerProcess server, Duration leaseTime) {
     return (LeaseHolder) connect(HoldfastLeases.class, server.uri(), leaseTime);
+  }
+
+  QuorumSubject quorum(List<ServerProcess> servers) {
+    if (findResource("io/holdfast/lock/redlock/RedLocks.class") == null) {
+      throw new BenchmarkException("the other version lacks the jar of lock-redlock");
+    }
+    String[] uris = servers.stream().map(ServerProcess::uri).toArray(String[]::new);
+    return (QuorumSubject) connect(HoldfastQuorum.class, "other", uris);
   }
 
   private Object connect(Class<?> caller, Object... arguments) {

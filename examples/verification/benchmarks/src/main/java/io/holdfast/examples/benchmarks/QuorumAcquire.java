@@ -58,6 +58,10 @@ final class QuorumAcquire implements Case {
         masters.add(ServerProcess.real());
       }
       contenders.forEach((name, opener) -> subjects.put(name, opener.apply(masters)));
+      OtherVersion other = lab.other();
+      if (other != null) {
+        subjects.put(OtherVersion.NAME, other.quorum(masters));
+      }
       healthy(lab, subjects, report);
       withSomeStopped(lab, masters, subjects, report);
       stop(masters.subList(0, MASTERS / 2 + 1));
@@ -92,6 +96,13 @@ final class QuorumAcquire implements Case {
             "quorum of five: acquire and release p50 against five SET NX PX and five DEL at once",
             Report.times(ratio),
             "Redisson RedLock " + Report.times(pair.ratio(REDISSON, RAW))));
+    if (lab.other() != null) {
+      report.add(
+          Row.measured(
+              "quorum of five: acquire and release p50 against the other version",
+              Report.times(pair.ratio(OURS, OtherVersion.NAME)),
+              ""));
+    }
     String others = "Redisson RedLock " + Report.times(p50.ratio(REDISSON, RAW));
     report.add(againstRaw("", p50.ratio(OURS, RAW), others));
     report.add(againstRaw(", token round needed", p50.ratio(OURS_APART, RAW), ""));

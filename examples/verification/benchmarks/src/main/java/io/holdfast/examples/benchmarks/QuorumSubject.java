@@ -1,7 +1,7 @@
 package io.holdfast.examples.benchmarks;
 
 /** A quorum lock on several servers. */
-interface QuorumSubject extends AutoCloseable {
+public interface QuorumSubject extends AutoCloseable {
 
   /**
    * Acquires the lock, which is free.
