@@ -141,8 +141,7 @@ final class AcquireRequest extends TimerQueue.Timer implements GrantListener {
   }
 
   private void sendAlone(RequestLimiter.Permit permit) {
-    engine()
-        .invoke(() -> engine().backend.acquire(waiter.key, this))
+    acquire()
         .handle(
             (reply, failure) -> {
               try {
@@ -154,6 +153,19 @@ final class AcquireRequest extends TimerQueue.Timer implements GrantListener {
                 permit.release(reply != null);
               }
             });
+  }
+
+  /** Sends the request without a permit, if it still waits for its turn to be queued. */
+  void sendOutOfTurn(Actions after) {
+    if (isDeferred && !isSent()) {
+      Runnable request = () -> acquire().handle(this::onReply);
+      begin(after);
+      after.add(request);
+    }
+  }
+
+  private CompletionStage<AcquireReply> acquire() {
+    return engine().invoke(() -> engine().backend.acquire(waiter.key, this));
   }
 
   /** Returns a function that releases a key, and sends this request in the same command. */

@@ -238,6 +238,9 @@ public final class NamedLock {
     } else if (next == null && RetainedLock.retain(grant, now, after)) {
       after.add(() -> result.accept(ReleaseResult.RELEASED));
     } else {
+      if (queue != null) {
+        queue.beforeRelease(after);
+      }
       grant.release(engine().cleanup::releaseInTurn, result, after);
     }
   }

@@ -147,6 +147,20 @@ final class WaitQueue {
 
   // ---- events
 
+  /**
+   * Called before a release that lets the backend serve its queue. Under overload the next waiters
+   * may not be in that queue yet, and would be overtaken by later ones of other clients.
+   */
+  void beforeRelease(Actions after) {
+    AcquireRequest head = head();
+    if (head != null) {
+      head.sendOutOfTurn(after);
+    }
+    if (exclusive != null) {
+      exclusive.sendOutOfTurn(after);
+    }
+  }
+
   /** Called without the monitor. */
   void onCancel(Acquisition waiter) {
     lock.on(after -> end(waiter, new Outcome.Cancelled(), after));

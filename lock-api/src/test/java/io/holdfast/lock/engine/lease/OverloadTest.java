@@ -200,6 +200,25 @@ class OverloadTest {
     assertThat(runtime.granted(free).isHeld()).isTrue();
   }
 
+  @Test
+  void secondWriterOfAClient_keepsItsPlace_ifTheFirstReleasesDuringTheBurst() {
+    DistributedLock ours = client.readWriteLock("report").writeLock();
+    DistributedLock theirs = other.readWriteLock("report").writeLock();
+    Lease holder = hold(theirs);
+    CompletableFuture<Lease> first = ours.acquireAsync().toCompletableFuture();
+    CompletableFuture<Lease> second = ours.acquireAsync().toCompletableFuture();
+    runtime.advance(Duration.ofMillis(10));
+    CompletableFuture<Lease> later = theirs.acquireAsync().toCompletableFuture();
+    burst(i -> client.lock("job:" + i).acquireAsync());
+    holder.releaseAsync();
+
+    runtime.granted(first).releaseAsync();
+    runtime.advance(Duration.ofMillis(200));
+
+    assertThat(later).isNotDone();
+    assertThat(runtime.granted(second).isHeld()).isTrue();
+  }
+
   /** Answers all requests that were sent, also those that follow from it. Returns their number. */
   private static int answerAll(ScriptedBackend backend, AcquireReply reply) {
     for (int i = 0; i < backend.requests.size(); i++) {
