@@ -50,6 +50,12 @@ final class ClientSurvey {
   static final Duration MAX_DURATION = Duration.ofSeconds(5);
 
   /**
+   * A node that reports more has not counted: in Valkey 9.1.0, PUBSUB NUMSUB can return a memory
+   * address once a channel has had eight subscribers.
+   */
+  private static final long MAX_SUBSCRIBERS = 1_000_000;
+
+  /**
    * Contains the inbox for the reply, the number of the request, the last lock of the previous page
    * if there is one, and the prefix of the names.
    */
@@ -238,6 +244,7 @@ final class ClientSurvey {
           subscribers.stream()
               .filter(count -> count.isDone() && !count.isCompletedExceptionally())
               .map(CompletableFuture::join)
+              .filter(count -> count <= MAX_SUBSCRIBERS)
               .toList();
       long all = Math.max(receivers, counts.stream().mapToLong(Long::longValue).sum());
       return new Result(

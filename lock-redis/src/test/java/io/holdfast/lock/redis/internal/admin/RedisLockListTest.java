@@ -54,6 +54,7 @@ class RedisLockListTest {
     private int stepsOfAScan = 1;
     private int steps;
     private boolean failsToRead;
+    private List<Long> subscribersByNode = List.of();
 
     Server() {
       super(new ArrayList<>());
@@ -61,6 +62,11 @@ class RedisLockListTest {
 
     void grant(String lockName, String digest, String owner) {
       holders.put("holdfast:{" + lockName + "}", List.of(digest, owner));
+    }
+
+    @Override
+    public List<CompletableFuture<Long>> subscribersByNode(String channel) {
+      return subscribersByNode.stream().map(CompletableFuture::completedFuture).toList();
     }
 
     @Override
@@ -272,9 +278,7 @@ class RedisLockListTest {
     assertThat(list.join().scanFailure()).isEqualTo("no reply");
   }
 
-  @Test
-  void cluster_thatCannotAskTheClients_listsWhatTheOtherMastersHave() {
-    server.grant("a", "1", "billing");
+  private CompletableFuture<LockList> listOfACluster() {
     RedisLockList ofCluster =
         new RedisLockList(
             server,
@@ -282,10 +286,26 @@ class RedisLockListTest {
             new ClientQueries.Self("inbox", "operator", false, RedisKeys.QUEUE),
             runtime,
             Runnable::run);
-    CompletableFuture<LockList> list =
-        ofCluster
-            .list(LockQuery.of("", 10), new LockStore.Copies(List.of(server), 1, RedisKeys.QUEUE))
-            .toCompletableFuture();
+    return ofCluster
+        .list(LockQuery.of("", 10), new LockStore.Copies(List.of(server), 1, RedisKeys.QUEUE))
+        .toCompletableFuture();
+  }
+
+  @Test
+  void cluster_whoseNodeReportsAnImpossibleNumberOfSubscribers_countsThoseOfTheOthers() {
+    server.subscribersByNode = List.of(2L, 139_681_268_527_751L, 3L);
+    CompletableFuture<LockList> list = listOfACluster();
+
+    runtime.advance(STEP);
+    server.last().reply().complete(List.of(2L));
+
+    assertThat(result(list).clientsAsked()).isEqualTo(5);
+  }
+
+  @Test
+  void cluster_thatCannotAskTheClients_listsWhatTheOtherMastersHave() {
+    server.grant("a", "1", "billing");
+    CompletableFuture<LockList> list = listOfACluster();
 
     runtime.advance(STEP);
     server.last().reply().completeExceptionally(BackendException.transientFailure("down", null));
