@@ -12,6 +12,7 @@ groups:
             Another client may have held the lock at the same time. The protected resource has rejected
             writes with the older fencing token, if it checks tokens.
 
+      # Misses an instance with holdfast.lock.fail-fast=false that has never connected: watch its health, too.
       - alert: LocksUnavailable
         expr: sum by (job) (rate(holdfast_lock_acquire_seconds_count{outcome="unavailable"}[5m])) > 0
         for: 2m
