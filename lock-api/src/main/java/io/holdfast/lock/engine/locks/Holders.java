@@ -220,7 +220,8 @@ public final class Holders {
     }
   }
 
-  private static String summary(List<String> names) {
+  /** Returns the first ten names and the number of the others, for a log. */
+  public static String summary(List<String> names) {
     List<String> first = names.stream().sorted().limit(10).toList();
     return first + (names.size() > first.size() ? " and " + (names.size() - 10) + " more" : "");
   }

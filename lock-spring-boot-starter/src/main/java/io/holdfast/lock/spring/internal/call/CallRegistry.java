@@ -5,17 +5,22 @@ import io.holdfast.lock.engine.locks.Holders;
 import io.holdfast.lock.spi.BlockingWait;
 import io.holdfast.lock.spring.ActiveCalls;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeoutException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The calls of one application that wait for a lock or hold one, and how far its shutdown has come.
  * Implements {@link ActiveCalls}, which describes the steps. Thread-safe.
  */
 public final class CallRegistry {
+
+  private static final Logger LOG = LoggerFactory.getLogger(CallRegistry.class);
 
   private enum Phase {
     OPEN,
@@ -90,6 +95,10 @@ public final class CallRegistry {
 
   /** Returns the names of the locks that the calls hold or wait for. */
   public List<String> lockNames() {
+    return lockNames(calls);
+  }
+
+  private static List<String> lockNames(Collection<SharedLease> calls) {
     return calls.stream().map(call -> call.request().lockName()).distinct().sorted().toList();
   }
 
@@ -131,10 +140,15 @@ public final class CallRegistry {
   /** Waits for the calls that are active now, and hands the locks of failed calls over to Redis. */
   public boolean drain(Duration limit) {
     failedCalls.close();
+    List<SharedLease> awaited = awaitedCalls();
+    if (!awaited.isEmpty() && limit.compareTo(Duration.ZERO) > 0) {
+      LOG.info(
+          "The shutdown waits for calls with these locks: {}", Holders.summary(lockNames(awaited)));
+    }
     try {
       BlockingWait.join(
           CompletableFuture.allOf(
-              awaitedCalls().stream().map(SharedLease::exited).toArray(CompletableFuture[]::new)),
+              awaited.stream().map(SharedLease::exited).toArray(CompletableFuture[]::new)),
           limit);
       return true;
     } catch (TimeoutException e) {

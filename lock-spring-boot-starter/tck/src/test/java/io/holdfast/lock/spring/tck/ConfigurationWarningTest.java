@@ -11,8 +11,6 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.springframework.boot.logging.LogLevel;
-import org.springframework.boot.logging.LoggingSystem;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
@@ -150,16 +148,5 @@ class ConfigurationWarningTest extends LockTck {
                 .withBean(Impatient.class)
                 .run(context -> assertThat(context).hasNotFailed()));
     assertThat(output).contains("Methods with @DistributedLock or @DistributedJob: 1");
-  }
-
-  private static void logInfo(Runnable test) {
-    LoggingSystem logging = LoggingSystem.get(ConfigurationWarningTest.class.getClassLoader());
-    String starter = "io.holdfast.lock.spring";
-    logging.setLogLevel(starter, LogLevel.INFO);
-    try {
-      test.run();
-    } finally {
-      logging.setLogLevel(starter, null);
-    }
   }
 }

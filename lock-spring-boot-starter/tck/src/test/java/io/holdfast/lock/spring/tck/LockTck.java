@@ -18,6 +18,8 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.logging.LogLevel;
+import org.springframework.boot.logging.LoggingSystem;
 import org.springframework.boot.test.context.assertj.AssertableApplicationContext;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.util.ClassUtils;
@@ -144,6 +146,18 @@ abstract class LockTck {
             threads);
     Awaitility.await().until(() -> thread.join().getState() == Thread.State.TIMED_WAITING);
     return done;
+  }
+
+  /** Runs the test with the starter's log at the level INFO. */
+  static void logInfo(Runnable test) {
+    LoggingSystem logging = LoggingSystem.get(LockTck.class.getClassLoader());
+    String starter = "io.holdfast.lock.spring";
+    logging.setLogLevel(starter, LogLevel.INFO);
+    try {
+      test.run();
+    } finally {
+      logging.setLogLevel(starter, null);
+    }
   }
 
   /** Asserts that the start failed with the given problem and action. */

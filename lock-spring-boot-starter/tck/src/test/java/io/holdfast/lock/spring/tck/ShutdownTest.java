@@ -29,12 +29,15 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.beans.factory.DisposableBean;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.support.GenericApplicationContext;
 import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
@@ -65,6 +68,12 @@ class ShutdownTest extends LockTck {
     @DistributedLock(name = "taken", waitTime = "5m")
     public Mono<Boolean> reactive() {
       return Mono.just(true);
+    }
+
+    @DistributedLock("running")
+    public void runUntil(CountDownLatch begun, CompletableFuture<Void> end) {
+      begun.countDown();
+      end.join();
     }
 
     @DistributedLock("own")
@@ -121,6 +130,27 @@ class ShutdownTest extends LockTck {
                 assertThat(elsewhere.isHeld()).isTrue();
               });
     }
+  }
+
+  @Test
+  @ExtendWith(OutputCaptureExtension.class)
+  void runningCall_isLoggedBeforeTheShutdownWaitsForIt(CapturedOutput output) {
+    CountDownLatch begun = new CountDownLatch(1);
+    CompletableFuture<Void> end = new CompletableFuture<>();
+    working()
+        .run(
+            context -> {
+              threads.execute(() -> context.getBean(Work.class).runUntil(begun, end));
+              begun.await();
+
+              Runnable close = context.getSourceApplicationContext()::close;
+              var closed = runUntilItWaits(() -> logInfo(close), threads);
+              String log = output.getAll();
+              end.complete(null);
+              closed.join();
+
+              assertThat(log).contains("The shutdown waits for calls with these locks: [running]");
+            });
   }
 
   @Test
