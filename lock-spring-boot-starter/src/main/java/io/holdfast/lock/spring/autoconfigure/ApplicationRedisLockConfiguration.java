@@ -4,6 +4,7 @@ import io.holdfast.lock.LockClient;
 import io.holdfast.lock.spring.internal.connection.ApplicationRedis;
 import io.holdfast.lock.spring.internal.connection.ApplicationRedisConnector;
 import io.holdfast.lock.spring.internal.connection.BootRedisDetails;
+import io.holdfast.lock.spring.internal.lifecycle.ClientSource;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
@@ -46,6 +47,7 @@ class ApplicationRedisLockConfiguration {
     }
     LettuceConnectionFactory factory = redis.lettuceFactory(factories);
     ApplicationRedisConnector connector = new ApplicationRedisConnector(factory, clients::redis);
-    return clients.restartable(connector::connect, connector::close);
+    return clients.restartable(
+        new ClientSource<>(connector::connect, connector::close, connector::cleanUp));
   }
 }

@@ -5,9 +5,9 @@ import io.holdfast.lock.redis.RedisLocks;
 import io.holdfast.lock.redlock.RedLockClient;
 import io.holdfast.lock.redlock.RedLocks;
 import io.holdfast.lock.spring.internal.connection.SslBundleConverter;
+import io.holdfast.lock.spring.internal.lifecycle.ClientSource;
 import io.holdfast.lock.spring.internal.lifecycle.RestartableLockClient;
 import io.lettuce.core.RedisCredentialsProvider;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -46,26 +46,21 @@ final class LockClientFactory {
 
   /** Returns a client for one deployment that follows the application's lifecycle. */
   LockClient restartable(Supplier<LockClient> connect) {
-    return restartable(connect, LockClient::close);
+    return restartable(ClientSource.of(connect));
   }
 
   /** Returns such a client, which needs more than its own {@code close()}. */
-  LockClient restartable(Supplier<LockClient> connect, Consumer<LockClient> close) {
+  LockClient restartable(ClientSource<LockClient> source) {
     logSharedNames();
     return RestartableLockClient.createProxy(
-        LockClient.class,
-        connect,
-        close,
-        properties.redis().connectTimeout(),
-        properties.failFast());
+        LockClient.class, source, properties.redis().connectTimeout(), properties.failFast());
   }
 
   /** Returns such a client for a server that no other application uses. */
   LockClient restartableAlone(Supplier<LockClient> connect) {
     return RestartableLockClient.createProxy(
         LockClient.class,
-        connect,
-        LockClient::close,
+        ClientSource.of(connect),
         properties.redis().connectTimeout(),
         properties.failFast());
   }
@@ -75,8 +70,7 @@ final class LockClientFactory {
     logSharedNames();
     return RestartableLockClient.createProxy(
         RedLockClient.class,
-        () -> quorum(details),
-        LockClient::close,
+        ClientSource.of(() -> quorum(details)),
         properties.redlock().connectTimeout(),
         properties.failFast());
   }

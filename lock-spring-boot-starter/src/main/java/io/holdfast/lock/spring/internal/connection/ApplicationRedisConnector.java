@@ -17,8 +17,10 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import org.springframework.data.redis.connection.RedisClusterConfiguration;
 import org.springframework.data.redis.connection.RedisNode;
 import org.springframework.data.redis.connection.RedisSentinelConfiguration;
@@ -42,6 +44,13 @@ public final class ApplicationRedisConnector {
   private final Supplier<RedisLocks.Builder> builders;
   private final Map<LockClient, AbstractRedisClient> lettuceClients = new ConcurrentHashMap<>();
 
+  /**
+   * The Lettuce client of a failed attempt, which the next one uses again. Its shutdown may end the
+   * I/O threads, and Netty would log an error for each attempt when its handshake timeout expires:
+   * Lettuce does not cancel that for a refused connection.
+   */
+  private final AtomicReference<@Nullable AbstractRedisClient> spare = new AtomicReference<>();
+
   public ApplicationRedisConnector(
       LettuceConnectionFactory factory, Supplier<RedisLocks.Builder> builders) {
     this.factory = factory;
@@ -50,7 +59,8 @@ public final class ApplicationRedisConnector {
 
   public LockClient connect() {
     RedisLocks.Builder builder = builders.get().clientAddress(addressOf(factory));
-    AbstractRedisClient lettuce = createLettuceClient();
+    AbstractRedisClient lettuce =
+        Objects.requireNonNullElseGet(spare.getAndSet(null), this::createLettuceClient);
     if (factory.isRunning() && lettuce == factory.getNativeClient()) {
       return open(builder, lettuce); // A subclass has only this one, so it must stay open.
     }
@@ -59,7 +69,7 @@ public final class ApplicationRedisConnector {
       lettuceClients.put(client, lettuce);
       return client;
     } catch (RuntimeException e) {
-      shutDown(lettuce);
+      shutDown(spare.getAndSet(lettuce));
       throw e;
     }
   }
@@ -68,14 +78,19 @@ public final class ApplicationRedisConnector {
     try {
       client.close();
     } finally {
-      AbstractRedisClient lettuce = lettuceClients.remove(client);
-      if (lettuce != null) {
-        shutDown(lettuce);
-      }
+      shutDown(lettuceClients.remove(client));
     }
   }
 
-  private void shutDown(AbstractRedisClient lettuce) {
+  /** Shuts down the Lettuce client of failed attempts. */
+  public void cleanUp() {
+    shutDown(spare.getAndSet(null));
+  }
+
+  private void shutDown(@Nullable AbstractRedisClient lettuce) {
+    if (lettuce == null) {
+      return;
+    }
     long timeout = factory.getClientConfiguration().getShutdownTimeout().toMillis();
     try {
       BlockingWait.join(lettuce.shutdownAsync(0, timeout, TimeUnit.MILLISECONDS), SHUTDOWN_LIMIT);

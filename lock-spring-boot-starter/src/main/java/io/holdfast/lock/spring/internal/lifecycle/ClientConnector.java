@@ -10,7 +10,6 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -25,21 +24,17 @@ final class ClientConnector {
   private static final Duration INITIAL_BACKOFF = Duration.ofMillis(100);
   private static final Duration MAX_BACKOFF = Duration.ofSeconds(2);
 
-  private final Supplier<? extends LockClient> connect;
-  private final Consumer<LockClient> close;
+  private final ClientSource<?> source;
   private final @Nullable Duration limit;
   private final Consumer<LockClient> onConnected;
   private final CompletableFuture<LockClient> client = new CompletableFuture<>();
   private final CountDownLatch firstAttempt = new CountDownLatch(1);
+  private volatile CompletableFuture<Void> lastAttempt = CompletableFuture.completedFuture(null);
   private volatile @Nullable BackendException lastFailure;
 
   private ClientConnector(
-      Supplier<? extends LockClient> connect,
-      Consumer<LockClient> close,
-      @Nullable Duration limit,
-      Consumer<LockClient> onConnected) {
-    this.connect = connect;
-    this.close = close;
+      ClientSource<?> source, @Nullable Duration limit, Consumer<LockClient> onConnected) {
+    this.source = source;
     this.limit = limit;
     this.onConnected = onConnected;
   }
@@ -47,17 +42,12 @@ final class ClientConnector {
   /**
    * Starts to connect.
    *
-   * @param connect makes one attempt
-   * @param close closes the client
    * @param limit how long to retry; zero for a single attempt, null for no limit
    * @param onConnected receives the client when it is connected
    */
   static ClientConnector start(
-      Supplier<? extends LockClient> connect,
-      Consumer<LockClient> close,
-      @Nullable Duration limit,
-      Consumer<LockClient> onConnected) {
-    ClientConnector connector = new ClientConnector(connect, close, limit, onConnected);
+      ClientSource<?> source, @Nullable Duration limit, Consumer<LockClient> onConnected) {
+    ClientConnector connector = new ClientConnector(source, limit, onConnected);
     Thread thread = new Thread(connector::run, "lock-connect");
     thread.setDaemon(true);
     thread.start();
@@ -68,13 +58,18 @@ final class ClientConnector {
     long since = System.nanoTime();
     int failures = 0;
     do {
+      // Set before the check, so that close() either prevents this attempt or cleans up after it.
+      lastAttempt = new CompletableFuture<>();
       try {
-        connected(connect.get());
+        if (!client.isDone()) {
+          connected(source.connect().get());
+        }
       } catch (BackendException e) {
         failed(e, Duration.ofNanos(System.nanoTime() - since));
       } catch (Throwable e) { // Every failure must reach the callers of await().
         client.completeExceptionally(e);
       }
+      lastAttempt.complete(null);
       firstAttempt.countDown();
     } while (!endsWithin(backoff(failures++)));
   }
@@ -87,7 +82,7 @@ final class ClientConnector {
 
   private void connected(LockClient opened) {
     if (!client.complete(opened)) {
-      close.accept(opened); // The application was stopped in the meantime.
+      source.close().accept(opened); // The application was stopped in the meantime.
       return;
     }
     if (lastFailure != null) {
@@ -173,7 +168,9 @@ final class ClientConnector {
     LockClient connected = clientNow();
     if (connected != null) {
       beforeClose.accept(connected);
-      close.accept(connected);
+      source.close().accept(connected);
+    } else {
+      var unused = lastAttempt.thenRun(source.cleanUp());
     }
   }
 }

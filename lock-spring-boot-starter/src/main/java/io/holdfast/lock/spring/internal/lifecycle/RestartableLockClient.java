@@ -16,7 +16,6 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -40,8 +39,7 @@ public final class RestartableLockClient implements InvocationHandler, SmartLife
 
   private static final Logger LOG = LoggerFactory.getLogger(RestartableLockClient.class);
 
-  private final Supplier<? extends LockClient> connect;
-  private final Consumer<LockClient> close;
+  private final ClientSource<?> source;
   private final Duration connectTimeout;
   private final boolean failFast;
   private final Set<ClientRegistration<?>> registrations = ConcurrentHashMap.newKeySet();
@@ -51,13 +49,8 @@ public final class RestartableLockClient implements InvocationHandler, SmartLife
   private volatile boolean stopped;
   private volatile boolean isStopIgnored;
 
-  private RestartableLockClient(
-      Supplier<? extends LockClient> connect,
-      Consumer<LockClient> close,
-      Duration connectTimeout,
-      boolean failFast) {
-    this.connect = connect;
-    this.close = close;
+  private RestartableLockClient(ClientSource<?> source, Duration connectTimeout, boolean failFast) {
+    this.source = source;
     this.connectTimeout = connectTimeout;
     this.failFast = failFast;
   }
@@ -66,20 +59,12 @@ public final class RestartableLockClient implements InvocationHandler, SmartLife
    * Creates the proxy that the application uses as its lock client.
    *
    * @param type the interface of the client
-   * @param connect connects a client, on another thread; must not look up beans, because their
-   *     creation may wait for the client
-   * @param close closes such a client
    * @param connectTimeout how long a start tries to connect
    * @param failFast whether the start fails without Redis, instead of connecting in the background
    */
   public static <C extends LockClient> C createProxy(
-      Class<C> type,
-      Supplier<? extends C> connect,
-      Consumer<LockClient> close,
-      Duration connectTimeout,
-      boolean failFast) {
-    RestartableLockClient client =
-        new RestartableLockClient(connect, close, connectTimeout, failFast);
+      Class<C> type, ClientSource<C> source, Duration connectTimeout, boolean failFast) {
+    RestartableLockClient client = new RestartableLockClient(source, connectTimeout, failFast);
     if (!isCheckpointedOnRefresh()) {
       client.connectInBackground();
     }
@@ -131,12 +116,10 @@ public final class RestartableLockClient implements InvocationHandler, SmartLife
       }
       ClientConnector active = connector;
       if (active == null) {
-        active =
-            ClientConnector.start(
-                connect, close, failFast ? connectTimeout : null, this::attachAll);
+        active = ClientConnector.start(source, failFast ? connectTimeout : null, this::attachAll);
       } else if (active.hasFailed()) {
         // The timeout has passed already.
-        active = ClientConnector.start(connect, close, Duration.ZERO, this::attachAll);
+        active = ClientConnector.start(source, Duration.ZERO, this::attachAll);
       }
       connector = active;
       return active;

@@ -16,7 +16,7 @@ class ClientConnectorTest {
   void await_afterACloseWhileConnecting_failsAsUnavailable() {
     CompletableFuture<LockClient> attempt = new CompletableFuture<>();
     ClientConnector connector =
-        ClientConnector.start(attempt::join, client -> {}, Duration.ofHours(1), client -> {});
+        ClientConnector.start(ClientSource.of(attempt::join), Duration.ofHours(1), client -> {});
 
     connector.close(client -> {});
 
@@ -24,6 +24,29 @@ class ClientConnectorTest {
         .isInstanceOf(BackendException.class)
         .hasMessageContaining("stopped while connecting");
     attempt.cancel(false);
+  }
+
+  @Test
+  void close_duringAnAttempt_cleansUpAfterIt() {
+    CompletableFuture<Void> begun = new CompletableFuture<>();
+    CompletableFuture<LockClient> attempt = new CompletableFuture<>();
+    CompletableFuture<Void> cleanedUp = new CompletableFuture<>();
+    ClientSource<LockClient> source =
+        new ClientSource<>(
+            () -> {
+              begun.complete(null);
+              return attempt.join();
+            },
+            LockClient::close,
+            () -> cleanedUp.complete(null));
+    ClientConnector connector = ClientConnector.start(source, null, client -> {});
+    begun.join();
+
+    connector.close(client -> {});
+
+    assertThat(cleanedUp).isNotDone();
+    attempt.cancel(false);
+    assertThat(cleanedUp).succeedsWithin(Duration.ofMinutes(1));
   }
 
   @Test

@@ -10,22 +10,31 @@ import io.holdfast.lock.spring.actuate.LockHealthOfBootFourAutoConfiguration;
 import io.holdfast.lock.spring.actuate.LockHealthOfBootThreeAutoConfiguration;
 import io.holdfast.server.embedded.InMemoryRedis;
 import io.holdfast.server.testing.FreePort;
+import io.lettuce.core.AbstractRedisClient;
+import io.lettuce.core.resource.ClientResources;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.SocketTimeoutException;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.SmartLifecycle;
 import org.springframework.context.support.DefaultLifecycleProcessor;
 import org.springframework.core.SpringProperties;
+import org.springframework.data.redis.connection.lettuce.LettuceConnectionFactory;
 import org.springframework.test.util.ReflectionTestUtils;
 
 /** An application that starts while Redis is unavailable. */
@@ -117,6 +126,90 @@ class StartWithoutRedisTest extends LockTck {
                 lock.acquire().close();
               }
             });
+  }
+
+  @Test
+  @ExtendWith(OutputCaptureExtension.class)
+  void refusedAttempts_onTheApplicationsRedis_logNoErrorLater(CapturedOutput output) {
+    withRedisOfBoot(bare(), port)
+        .withPropertyValues("holdfast.lock.fail-fast=false", "spring.data.redis.timeout=500ms")
+        .run(
+            context -> {
+              AtomicBoolean handshakesTimedOut = new AtomicBoolean();
+              context
+                  .getBean(ClientResources.class)
+                  .timer()
+                  .newTimeout(timeout -> handshakesTimedOut.set(true), 2, TimeUnit.SECONDS);
+              Awaitility.await().untilTrue(handshakesTimedOut);
+
+              assertThat(output)
+                  .contains("cannot connect to Redis yet")
+                  .doesNotContain("Event loop shut down");
+            });
+  }
+
+  @Test
+  void start_withoutFailFast_connectsToTheApplicationsRedisLater() {
+    withRedisOfBoot(bare(), port)
+        .withBean(Work.class)
+        .withPropertyValues("holdfast.lock.fail-fast=false")
+        .run(
+            context -> {
+              try (InMemoryRedis late = InMemoryRedis.builder().port(port).start()) {
+                assertThat(late.port()).isEqualTo(port);
+                Awaitility.await()
+                    .ignoreException(LockUnavailableException.class)
+                    .until(context.getBean(Work.class)::run);
+              }
+            });
+  }
+
+  /** Remembers the threads of each Lettuce client that it creates. */
+  static final class RecordingFactory extends LettuceConnectionFactory {
+
+    private final List<ClientResources> threads = new CopyOnWriteArrayList<>();
+
+    RecordingFactory(int port) {
+      super("127.0.0.1", port);
+    }
+
+    @Override
+    protected AbstractRedisClient createClient() {
+      AbstractRedisClient client = super.createClient();
+      threads.add(client.getResources());
+      return client;
+    }
+
+    void awaitEndOfThreads() {
+      assertThat(threads).hasSizeGreaterThan(1);
+      Awaitility.await()
+          .until(() -> threads.stream().allMatch(each -> each.eventExecutorGroup().isShutdown()));
+    }
+  }
+
+  @Test
+  void stop_beforeTheFirstConnection_endsTheThreadsOfLettuce() {
+    RecordingFactory factory = new RecordingFactory(port);
+    bare()
+        .withBean(LettuceConnectionFactory.class, () -> factory)
+        .withPropertyValues("holdfast.lock.fail-fast=false")
+        .run(
+            context -> {
+              context.getSourceApplicationContext().stop();
+
+              factory.awaitEndOfThreads();
+            });
+  }
+
+  @Test
+  void failedStart_endsTheThreadsOfLettuce() {
+    RecordingFactory factory = new RecordingFactory(port);
+    bare()
+        .withBean(LettuceConnectionFactory.class, () -> factory)
+        .withPropertyValues("holdfast.lock.redis.connect-timeout=300ms")
+        .run(context -> assertThat(context).hasFailed());
+
+    factory.awaitEndOfThreads();
   }
 
   @Test
