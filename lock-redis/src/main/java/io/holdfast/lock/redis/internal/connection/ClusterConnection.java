@@ -10,15 +10,12 @@ import io.lettuce.core.RedisException;
 import io.lettuce.core.RedisURI;
 import io.lettuce.core.api.StatefulRedisConnection;
 import io.lettuce.core.api.push.PushMessage;
-import io.lettuce.core.cluster.RedisClusterClient;
 import io.lettuce.core.cluster.api.StatefulRedisClusterConnection;
 import io.lettuce.core.cluster.models.partitions.RedisClusterNode;
 import io.lettuce.core.protocol.CommandExpiryWriter;
 import io.lettuce.core.protocol.DefaultEndpoint;
-import io.lettuce.core.resource.ClientResources;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -28,7 +25,6 @@ import java.util.WeakHashMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -42,10 +38,7 @@ public final class ClusterConnection extends CommandConnection {
 
   private static final Logger LOG = LoggerFactory.getLogger(ClusterConnection.class);
 
-  private static final Duration REFRESH_PAUSE = Duration.ofSeconds(1);
-
   private final StatefulRedisClusterConnection<String, String> connection;
-  private final AtomicBoolean isRefreshing = new AtomicBoolean();
   private final ClockStepDetector clockWithoutMaster;
   private final Map<String, ClockStepDetector> clocksByNodeId = new ConcurrentHashMap<>();
 
@@ -162,26 +155,6 @@ public final class ClusterConnection extends CommandConnection {
   public void topologyChanged() {
     useMasters();
     allChanged();
-  }
-
-  /**
-   * A node that was removed and reset sends no redirect, so Lettuce would use it until its next
-   * periodic refresh, which can come after all leases have expired.
-   */
-  @Override
-  void clusterDown() {
-    if (endpoint().client() instanceof RedisClusterClient client
-        && isRefreshing.compareAndSet(false, true)) {
-      ClientResources resources = client.getResources();
-      // Not on the I/O thread, because Lettuce may look up host names first.
-      CompletableFuture.completedStage(client)
-          .thenComposeAsync(
-              RedisClusterClient::refreshPartitionsAsync, resources.eventExecutorGroup())
-          .whenComplete(
-              (refreshed, failure) ->
-                  new NettyTimeSource(resources.timer())
-                      .schedule(REFRESH_PAUSE, () -> isRefreshing.set(false)));
-    }
   }
 
   @Override

@@ -104,9 +104,6 @@ abstract class CommandConnection implements ScriptExecutor, RedisConnectionState
     failures.onFailure(Reason.UNRESPONSIVE, Failures.at(server, new TimeoutException()));
   }
 
-  /** Called when a node has replied that its cluster does not serve a slot. */
-  void clusterDown() {}
-
   // ---- requests
 
   Endpoint endpoint() {
@@ -194,7 +191,7 @@ abstract class CommandConnection implements ScriptExecutor, RedisConnectionState
     }
     command.completeExceptionally(refusal);
     if (Failures.isClusterDown(refusal)) {
-      clusterDown();
+      failures.onClusterDown();
     }
     BackendException failure = Failures.at(command.server(), refusal);
     if (Failures.isFromReplica(refusal)) {

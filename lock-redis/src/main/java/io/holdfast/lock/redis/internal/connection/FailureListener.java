@@ -32,4 +32,7 @@ public interface FailureListener {
    * @param cause the exception that callers get
    */
   void onFailure(Reason reason, BackendException cause);
+
+  /** Called each time that a node replies that its cluster does not serve a slot. */
+  default void onClusterDown() {}
 }

@@ -5,6 +5,7 @@ import io.holdfast.lock.redis.internal.connection.FailureListener.Reason;
 import io.holdfast.lock.redis.internal.connection.NettyTimeSource;
 import io.holdfast.lock.spi.BackendException;
 import io.lettuce.core.RedisURI;
+import io.lettuce.core.cluster.RedisClusterClient;
 import io.lettuce.core.cluster.StatefulRedisClusterConnectionImpl;
 import io.lettuce.core.cluster.api.StatefulRedisClusterConnection;
 import io.lettuce.core.cluster.event.ClusterTopologyChangedEvent;
@@ -16,6 +17,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -59,16 +61,22 @@ public final class TopologyRefresher implements FailureListener {
   /** Lettuce announces a new topology just before it uses it. */
   private static final Duration UPDATE_DELAY = Duration.ofMillis(100);
 
+  private static final Duration REFRESH_PAUSE = Duration.ofSeconds(1);
+
+  private final RedisClusterClient client;
   private final StatefulRedisClusterConnectionImpl<String, String> connection;
   private final NettyTimeSource time;
   private final Set<String> pendingRequests = ConcurrentHashMap.newKeySet();
   private final AtomicBoolean searching = new AtomicBoolean();
+  private final AtomicBoolean refreshing = new AtomicBoolean();
   private final Disposable changes;
   private volatile Runnable onChanged = () -> {};
   private volatile long lastFailureAt;
 
   public TopologyRefresher(
-      StatefulRedisClusterConnection<String, String> connection, ClientResources resources) {
+      RedisClusterClient client, StatefulRedisClusterConnection<String, String> connection) {
+    ClientResources resources = client.getResources();
+    this.client = client;
     this.connection = (StatefulRedisClusterConnectionImpl<String, String>) connection;
     this.time = new NettyTimeSource(resources.timer());
     this.changes =
@@ -99,6 +107,23 @@ public final class TopologyRefresher implements FailureListener {
     if (searching.compareAndSet(false, true)) {
       LOG.warn("Looking for the present masters of the cluster: {}", cause.getMessage());
       search();
+    }
+  }
+
+  /**
+   * A node that was removed and reset sends no redirect, so Lettuce would use it until its next
+   * periodic refresh, which can come after all leases have expired.
+   */
+  @Override
+  public void onClusterDown() {
+    if (refreshing.compareAndSet(false, true)) {
+      // Not on the I/O thread, because Lettuce may look up host names first.
+      CompletableFuture.completedStage(client)
+          .thenComposeAsync(
+              RedisClusterClient::refreshPartitionsAsync,
+              client.getResources().eventExecutorGroup())
+          .whenComplete(
+              (refreshed, failure) -> time.schedule(REFRESH_PAUSE, () -> refreshing.set(false)));
     }
   }
 

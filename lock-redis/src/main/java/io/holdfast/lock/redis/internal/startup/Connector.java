@@ -346,7 +346,7 @@ final class Connector {
   private Connections open(RedisClusterClient client, String description, Runnable end) {
     Endpoint endpoint = new Endpoint(description, client, requestTimeout, channels.operator());
     StatefulRedisClusterConnection<String, String> connection = client.connect();
-    TopologyRefresher topology = new TopologyRefresher(connection, client.getResources());
+    TopologyRefresher topology = new TopologyRefresher(client, connection);
     ClusterConnection cluster = ClusterConnection.over(connection, endpoint, topology);
     topology.onChanged(cluster::topologyChanged);
     try {

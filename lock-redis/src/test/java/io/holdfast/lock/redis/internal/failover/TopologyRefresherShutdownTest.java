@@ -3,6 +3,7 @@ package io.holdfast.lock.redis.internal.failover;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.lock.testkit.ExpectedErrors;
+import io.lettuce.core.cluster.RedisClusterClient;
 import io.lettuce.core.cluster.event.ClusterTopologyChangedEvent;
 import io.lettuce.core.event.DefaultEventBus;
 import io.lettuce.core.event.EventBus;
@@ -22,7 +23,7 @@ class TopologyRefresherShutdownTest {
   @Test
   void event_afterTheShutdown_logsNoError() throws Exception {
     ClientResources resources = ClientResources.create();
-    TopologyRefresher topology = new TopologyRefresher(null, resources);
+    TopologyRefresher topology = refresher(resources);
     resources.shutdown(0, 10, TimeUnit.SECONDS).get();
 
     try (ExpectedErrors errors = ExpectedErrors.with("onErrorDropped")) {
@@ -40,7 +41,7 @@ class TopologyRefresherShutdownTest {
     Runnable close = () -> Optional.ofNullable(topology.get()).ifPresent(TopologyRefresher::close);
     EventBus events = new DefaultEventBus(new RacingScheduler(close));
     ClientResources resources = ClientResources.builder().eventBus(events).build();
-    topology.set(new TopologyRefresher(null, resources));
+    topology.set(refresher(resources));
 
     try (ExpectedErrors errors = ExpectedErrors.with("onErrorDropped")) {
       events.publish(new ClusterTopologyChangedEvent(List.of(), List.of()));
@@ -49,6 +50,11 @@ class TopologyRefresherShutdownTest {
     } finally {
       resources.shutdown(0, 10, TimeUnit.SECONDS).get();
     }
+  }
+
+  /** Its client never connects, so it has nothing to close. */
+  private static TopologyRefresher refresher(ClientResources resources) {
+    return new TopologyRefresher(RedisClusterClient.create(resources, "redis://unused"), null);
   }
 
   /** Runs an action between an event's arrival and the scheduling of its delivery. */
