@@ -49,7 +49,8 @@ public interface LeaderElection {
 
     /**
      * Called when the candidate has become the leader. If it throws, the term ends, and the
-     * candidate campaigns again after a second.
+     * candidate campaigns again after a second. The client of the Spring Boot starter only logs the
+     * exception, so release the term yourself there.
      *
      * @param term the lease, which is valid while the candidate leads. Releasing it ends the term;
      *     then waiting candidates come before this one
