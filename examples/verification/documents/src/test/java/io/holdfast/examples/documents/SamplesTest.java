@@ -24,6 +24,9 @@ class SamplesTest {
       Repository.ROOT.resolve(
           "lock-spring-boot-starter/application-tests/core/src/test/java/io/holdfast/lock/spring/core/key");
 
+  /** A project that .ci/run --all builds and tests with Maven and with Gradle. */
+  private static final Path SERVICE = Repository.ROOT.resolve("examples/small-service");
+
   /** The samples that a test takes from their pages. */
   private static final List<String> PROGRAMS =
       List.of(SampleProgramsIT.QUORUM, SampleProgramsIT.TLS, SampleProgramsIT.SHUTDOWN_HOOK);
@@ -69,6 +72,36 @@ class SamplesTest {
         .flatMap(document -> document.code("kotlin"))
         .isNotEmpty()
         .allSatisfy(sample -> assertThat(sources).contains(withoutSpaces(sample)));
+  }
+
+  @Test
+  void gradleLinesOfThePages_areBuilt() {
+    List<String> build = statements(Repository.read(SERVICE.resolve("build.gradle.kts")));
+    assertThat(Document.all())
+        .flatMap(document -> document.code("gradle"))
+        .isNotEmpty()
+        .allSatisfy(sample -> assertThat(build).containsSubsequence(statements(sample)));
+  }
+
+  /** Returns the lines without comments and indentation. */
+  private static List<String> statements(String gradle) {
+    return gradle
+        .lines()
+        .map(line -> line.replaceFirst("//.*", "").strip())
+        .filter(line -> !line.isEmpty())
+        .toList();
+  }
+
+  @Test
+  void mavenDependenciesOfThePages_areBuilt() {
+    String pom = withoutSpaces(Repository.read(SERVICE.resolve("pom.xml")));
+    String version = pom.replaceFirst(".*<holdfast.version>([^<]*).*", "$1");
+    String resolved = pom.replace("${holdfast.version}", version);
+    assertThat(Document.all())
+        .flatMap(document -> document.code("xml"))
+        .filteredOn(sample -> sample.strip().startsWith("<dependency>"))
+        .isNotEmpty()
+        .allSatisfy(sample -> assertThat(resolved).contains(withoutSpaces(sample)));
   }
 
   /** Returns all documents with Java code. */
