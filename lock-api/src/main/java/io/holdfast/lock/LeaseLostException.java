@@ -71,7 +71,7 @@ public final class LeaseLostException extends LockException {
   }
 
   private static String message(String lockName, long fencingToken, String backend, String why) {
-    return ("The lease on lock '%s' (fencing token %d, at %s) was lost because %s. Stop the work"
+    return ("The lease on lock '%s' (fencing token %s, at %s) was lost because %s. Stop the work"
             + " and check what it has written: another owner may have the lock now.")
         .formatted(lockName, fencingToken, backend, why);
   }

@@ -306,7 +306,7 @@ public final class LockOptions {
     public Builder localHandover(int count, Duration time) {
       if (count < 1 || count > MAX_LOCAL_HANDOVERS) {
         throw new IllegalArgumentException(
-            "count must be 1..%d, was %d".formatted(MAX_LOCAL_HANDOVERS, count));
+            "count must be 1..%s, was %s".formatted(MAX_LOCAL_HANDOVERS, count));
       }
       this.localHandoverWindow = requireWithin("time", time, Duration.ofMillis(1), MAX_LEASE_TIME);
       this.maxLocalHandovers = count;

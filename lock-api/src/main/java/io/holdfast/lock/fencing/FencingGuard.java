@@ -386,12 +386,12 @@ public final class FencingGuard {
   private static void require(String resource, long fencingToken) {
     if (resource.isEmpty() || resource.length() > LONGEST_RESOURCE) {
       throw new IllegalArgumentException(
-          "resource must be 1..%d characters, was %d"
+          "resource must be 1..%s characters, was %s"
               .formatted(LONGEST_RESOURCE, resource.length()));
     }
     if (fencingToken <= 0) {
       throw new IllegalArgumentException(
-          "fencingToken must be above 0, was %d: was the client opened without fencing?"
+          "fencingToken must be above 0, was %s: was the client opened without fencing?"
               .formatted(fencingToken));
     }
   }

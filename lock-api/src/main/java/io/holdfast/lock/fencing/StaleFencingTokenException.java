@@ -16,7 +16,7 @@ public final class StaleFencingTokenException extends RuntimeException {
 
   StaleFencingTokenException(String resource, long fencingToken, long highest) {
     this(
-        "The fencing token %d of '%s' is stale: %d has been seen. Another owner has had the lock since; roll back"
+        "The fencing token %s of '%s' is stale: %s has been seen. Another owner has had the lock since; roll back"
             .formatted(fencingToken, resource, highest),
         resource,
         fencingToken,

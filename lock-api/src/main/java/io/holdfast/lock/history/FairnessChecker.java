@@ -22,7 +22,7 @@ final class FairnessChecker {
       long fencingToken, String holder, long requestedAt, long completedAt) {
     @Override
     public String toString() {
-      return "%s with token %d (asked at %d)".formatted(holder, fencingToken, requestedAt);
+      return "%s with token %s (asked at %s)".formatted(holder, fencingToken, requestedAt);
     }
   }
 

@@ -30,7 +30,7 @@ public final class LeaseHistory {
   private record ValidInterval(Key lease, long from, long until) {
     @Override
     public String toString() {
-      return "%s with token %d (valid from %d to %d)"
+      return "%s with token %s (valid from %s to %s)"
           .formatted(lease.holder(), lease.fencingToken(), from, until);
     }
   }
@@ -83,7 +83,7 @@ public final class LeaseHistory {
   }
 
   private static String line(String when, long fencingToken, String lockName, String holder) {
-    return "%s\t%d\t%s\t%s.%n"
+    return "%s\t%s\t%s\t%s.%n"
         .formatted(when, fencingToken, lockName.replace('\t', ' '), holder.replace('\t', ' '));
   }
 

@@ -48,7 +48,7 @@ public record LockKind(Family family, int permits, int capacity) {
     }
     if (permits < 1 || permits > capacity) {
       throw new IllegalArgumentException(
-          "permits must be 1..%d, was %d".formatted(capacity, permits));
+          "permits must be 1..%s, was %s".formatted(capacity, permits));
     }
   }
 

@@ -13,6 +13,7 @@ import io.holdfast.lock.testkit.VirtualRuntime;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
@@ -43,6 +44,23 @@ class LeaseRecorderTest {
 
     assertThat(lease.state()).isEqualTo(LeaseState.LOST);
     assertThat(lines).hasSize(1);
+  }
+
+  /** In Marathi, {@code %d} writes digits for which a history would ignore the line. */
+  @Test
+  void recordedLease_reachesAHistory_inAnyLocale() {
+    Locale before = Locale.getDefault();
+    Locale.setDefault(Locale.forLanguageTag("mr-IN"));
+    try {
+      runtime.granted(lock.acquireAsync().toCompletableFuture());
+    } finally {
+      Locale.setDefault(before);
+    }
+    LeaseHistory history = new LeaseHistory();
+
+    lines.forEach(history::add);
+
+    assertThat(history.size()).isEqualTo(1);
   }
 
   @Test

@@ -307,7 +307,7 @@ public final class RedisLocks {
     public Builder awaitReplicas(int replicas, Duration timeout) {
       if (replicas < 1 || replicas > MAX_REPLICAS) {
         throw new IllegalArgumentException(
-            "replicas must be 1..%d, was %d".formatted(MAX_REPLICAS, replicas));
+            "replicas must be 1..%s, was %s".formatted(MAX_REPLICAS, replicas));
       }
       if (timeout.toMillis() < 1 || timeout.compareTo(MAX_REQUEST_TIMEOUT) > 0) {
         throw new IllegalArgumentException(

@@ -141,7 +141,7 @@ final class FencingTokenCommit {
     shortTimeout.cancel();
     outcome.completeExceptionally(
         BackendException.transientFailure(
-            "a quorum granted the lock, but only %d of %d required nodes stored the"
+            "a quorum granted the lock, but only %s of %s required nodes stored the"
                     .formatted(confirmed.get(), context.quorum().size())
                 + " fencing token in time",
             null));

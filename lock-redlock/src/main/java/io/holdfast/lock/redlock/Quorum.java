@@ -14,7 +14,7 @@ record Quorum(int nodes) {
   Quorum {
     if (nodes < MIN_NODES || nodes % 2 == 0) {
       throw new IllegalArgumentException(
-          "nodes must be an odd number of at least %d independent masters, were %d"
+          "nodes must be an odd number of at least %s independent masters, were %s"
               .formatted(MIN_NODES, nodes));
     }
   }

@@ -305,7 +305,7 @@ final class QuorumAcquire {
         abort(
             null,
             BackendException.transientFailure(
-                ("a quorum granted the lock, but it took %d ms and used up the lease time of %s;"
+                ("a quorum granted the lock, but it took %s ms and used up the lease time of %s;"
                         + " increase leaseTime or check the latency of the nodes")
                     .formatted((now - startedAt) / 1_000_000, attempt.key().leaseTime()),
                 null));

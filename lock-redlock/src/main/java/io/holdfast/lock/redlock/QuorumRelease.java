@@ -291,7 +291,7 @@ final class QuorumRelease {
 
     private BackendException unconfirmed() {
       return BackendException.transientFailure(
-          "only %d of %d nodes confirmed the release of lock '%s', %d are required: %s"
+          "only %s of %s nodes confirmed the release of lock '%s', %s are required: %s"
               .formatted(
                   released,
                   context.quorum().nodes(),

@@ -56,7 +56,7 @@ final class QuorumStartup {
     }
     if (!verified) {
       throw BackendException.permanentFailure(
-          "Cannot connect the lock client: fewer than %d nodes replied within %s: %s"
+          "Cannot connect the lock client: fewer than %s nodes replied within %s: %s"
               .formatted(
                   quorum.size(),
                   connectTimeout,

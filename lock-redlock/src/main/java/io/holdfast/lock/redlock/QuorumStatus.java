@@ -38,7 +38,7 @@ public record QuorumStatus(List<NodeStatus> nodes) {
         .collect(
             Collectors.joining(
                 "\n  ",
-                "%d of %d nodes vote, %d are needed\n  "
+                "%s of %s nodes vote, %s are needed\n  "
                     .formatted(voting(), nodes.size(), quorum()),
                 ""));
   }

@@ -259,6 +259,6 @@ public final class LeaseHandle implements GrantedLease {
   /** Omits the secret token. */
   @Override
   public String toString() {
-    return "Lease[%s, %s, fencing token %d]".formatted(lockName(), lease.state(), fencingToken());
+    return "Lease[%s, %s, fencing token %s]".formatted(lockName(), lease.state(), fencingToken());
   }
 }

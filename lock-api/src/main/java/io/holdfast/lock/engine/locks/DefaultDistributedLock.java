@@ -61,7 +61,7 @@ final class DefaultDistributedLock implements OwnableLock {
         new TreeSet<>(names).stream().map(LockNameValidator::requireValid).toList();
     if (sorted.isEmpty() || sorted.size() > MAX_PARTS) {
       throw new IllegalArgumentException(
-          "names must be 1..%d different ones, were %d".formatted(MAX_PARTS, sorted.size()));
+          "names must be 1..%s different ones, were %s".formatted(MAX_PARTS, sorted.size()));
     }
     return new DefaultDistributedLock(locks, sorted, LockKind.MUTEX, options);
   }

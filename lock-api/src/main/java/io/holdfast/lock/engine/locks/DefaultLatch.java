@@ -51,7 +51,7 @@ final class DefaultLatch implements DistributedLatch {
   public int countDown(String party) {
     if (party.isEmpty() || party.length() > MAX_PARTY_LENGTH) {
       throw new IllegalArgumentException(
-          "party must be 1..%d characters, was %d".formatted(MAX_PARTY_LENGTH, party.length()));
+          "party must be 1..%s characters, was %s".formatted(MAX_PARTY_LENGTH, party.length()));
     }
     return remaining(engine.invokeAndWait(name(), () -> backend.countDown(key, party)));
   }

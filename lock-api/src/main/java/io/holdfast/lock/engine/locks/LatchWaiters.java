@@ -114,7 +114,7 @@ final class LatchWaiters {
   static void requireSameCount(LatchKey key, LatchReply reply) {
     if (reply.count() != key.count()) {
       throw new IllegalStateException(
-          "Latch '%s' is opened by %d parties for others and by %d here. Use one number for a name"
+          "Latch '%s' is opened by %s parties for others and by %s here. Use one number for a name"
               .formatted(key.name(), reply.count(), key.count()));
     }
   }

@@ -33,7 +33,7 @@ public final class LockNameValidator {
     }
     if (bytes > MAX_BYTES) {
       throw new IllegalArgumentException(
-          "lock name must be 1..%d bytes of UTF-8, was %d".formatted(MAX_BYTES, bytes));
+          "lock name must be 1..%s bytes of UTF-8, was %s".formatted(MAX_BYTES, bytes));
     }
     if (name.charAt(0) == '}') {
       // An empty hash tag would send the keys of one lock to different cluster slots.

@@ -192,6 +192,6 @@ final class MultiLease implements GrantedLease {
   /** Omits the secret tokens. */
   @Override
   public String toString() {
-    return "Lease[%s, %s, fencing token %d]".formatted(lockName(), state(), fencingToken());
+    return "Lease[%s, %s, fencing token %s]".formatted(lockName(), state(), fencingToken());
   }
 }

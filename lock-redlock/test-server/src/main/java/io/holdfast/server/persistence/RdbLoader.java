@@ -18,6 +18,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /** Loads an RDB file into the keyspace, without events. Expired keys are left out. */
@@ -126,7 +127,8 @@ public final class RdbLoader implements RdbVisitor {
       }
       case "used-mem" -> {
         double megabytes = Numbers.parseLong(text).orElse(0) / (1024.0 * 1024);
-        RedisLog.NOTICE.log("RDB memory usage when created %.2f Mb".formatted(megabytes));
+        RedisLog.NOTICE.log(
+            String.format(Locale.ROOT, "RDB memory usage when created %.2f Mb", megabytes));
       }
       case "aof-base" -> {
         if (text.text().equals("1")) {

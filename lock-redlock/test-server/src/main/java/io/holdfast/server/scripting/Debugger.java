@@ -138,7 +138,7 @@ final class Debugger implements LineHook {
   /** Called when the script prints values for the debugger. */
   void tell(@Nullable Object[] values) {
     say(
-        "<debug> line %d: %s"
+        "<debug> line %s: %s"
             .formatted(
                 line, String.join(", ", Arrays.stream(values).map(DebugFormatter::of).toList())));
   }
@@ -208,7 +208,7 @@ final class Debugger implements LineHook {
   private void sayLine(int number) {
     boolean isThere = number > 0 && number <= source.length;
     say(
-        "%s%s%-3d %s"
+        "%s%s%-3s %s"
             .formatted(
                 number == line ? "->" : "  ",
                 breakpoints.contains(number) ? "#" : " ",

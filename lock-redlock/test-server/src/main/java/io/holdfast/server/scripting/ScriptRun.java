@@ -179,7 +179,7 @@ final class ScriptRun {
       tooLong = millis() >= config.busyReplyMillis.get();
       if (tooLong) {
         RedisLog.WARNING.log(
-            ("Slow script detected: still in execution after %d milliseconds. You can try killing"
+            ("Slow script detected: still in execution after %s milliseconds. You can try killing"
                     + " the script using the %s command. Script name is: %s.")
                 .formatted(millis(), identity.kind().killedBy(), identity.name()));
       }

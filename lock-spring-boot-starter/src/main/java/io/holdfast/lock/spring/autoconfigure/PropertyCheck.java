@@ -47,7 +47,7 @@ final class PropertyCheck {
     if (lacksUnit(LEASE_TIME, properties, environment)) {
       String leaseTime = textOf(LEASE_TIME, environment);
       throw new LockSetupException(
-          "%s=%s is in milliseconds, and one request to Redis may take %d of them."
+          "%s=%s is in milliseconds, and one request to Redis may take %s of them."
               .formatted(LEASE_TIME, leaseTime, properties.redis().requestTimeout().toMillis()),
           "Write %s=%ss for seconds.".formatted(LEASE_TIME, leaseTime));
     }

@@ -77,7 +77,7 @@ public final class RedisAddress {
                       .toList()),
               uri.getSentinelMasterId());
     }
-    return "%s://%s:%d".formatted(uri.isSsl() ? "rediss" : "redis", uri.getHost(), uri.getPort());
+    return "%s://%s:%s".formatted(uri.isSsl() ? "rediss" : "redis", uri.getHost(), uri.getPort());
   }
 
   private static RedisURI sentinels(String scheme, String rest) {

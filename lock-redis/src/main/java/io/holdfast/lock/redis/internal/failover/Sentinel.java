@@ -180,7 +180,7 @@ final class Sentinel implements Reconnector.Owner<Sentinel.Events> {
   private MasterAddress master(List<String> address, long epoch) {
     if (address.size() != 2) {
       throw BackendException.permanentFailure(
-          "The Sentinel at %s:%d knows no master named '%s'"
+          "The Sentinel at %s:%s knows no master named '%s'"
               .formatted(uri.getHost(), uri.getPort(), masterName),
           null);
     }

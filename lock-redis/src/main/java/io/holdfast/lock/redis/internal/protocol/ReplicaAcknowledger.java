@@ -230,8 +230,8 @@ public final class ReplicaAcknowledger implements AutoCloseable {
     }
 
     private String tooFew(long replicas) {
-      return ("%d of the %d replicas that awaitReplicas requires acknowledged the grant at %s"
-              + " within %d ms; check that they are connected (INFO replication), or require"
+      return ("%s of the %s replicas that awaitReplicas requires acknowledged the grant at %s"
+              + " within %s ms; check that they are connected (INFO replication), or require"
               + " fewer")
           .formatted(replicas, policy.replicas(), master.address(), policy.timeout().toMillis());
     }

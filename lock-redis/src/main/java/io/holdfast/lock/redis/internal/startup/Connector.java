@@ -206,7 +206,7 @@ final class Connector {
       return; // Database 0 is the only one.
     }
     throw BackendException.permanentFailure(
-        "%s: a client of a cluster can only use database 0, and not %d; remove it from the URI"
+        "%s: a client of a cluster can only use database 0, and not %s; remove it from the URI"
             .formatted(RedisAddress.describe(uri), uri.getDatabase()),
         null);
   }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.lettuce.core.RedisCredentials;
 import io.lettuce.core.RedisURI;
 import java.util.List;
+import java.util.Locale;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -108,5 +109,18 @@ class RedisAddressTest {
             RedisAddress.describe(
                 List.of(RedisURI.create("redis-sentinel://s3cret@a:26379,b:26380#main"))))
         .isEqualTo("redis-sentinel://a:26379,b:26380/main");
+  }
+
+  /** In Marathi, {@code %d} writes other digits. */
+  @Test
+  void description_hasThePortAsItWasTyped_inAnyLocale() {
+    RedisURI uri = RedisAddress.parse("redis://localhost:7000");
+    Locale before = Locale.getDefault();
+    Locale.setDefault(Locale.forLanguageTag("mr-IN"));
+    try {
+      assertThat(RedisAddress.describe(uri)).isEqualTo("redis://localhost:7000");
+    } finally {
+      Locale.setDefault(before);
+    }
   }
 }

@@ -33,7 +33,7 @@ final class JsonDecoder {
 
   private LuaError unexpected(String expected) {
     return runtime.error(
-        "Expected %s but found %s at character %d"
+        "Expected %s but found %s at character %s"
             .formatted(expected, lexer.found(), lexer.index() + 1));
   }
 

@@ -38,7 +38,7 @@ final class MessagePackLibrary {
     Bytes source = arguments.string(1);
     if (offset < 0 || limit < 0) {
       throw arguments.runtime.error(
-          "Invalid request to unpack with offset of %d and limit of %d."
+          "Invalid request to unpack with offset of %s and limit of %s."
               .formatted(offset, source.length()));
     }
     if (offset > source.length()) {

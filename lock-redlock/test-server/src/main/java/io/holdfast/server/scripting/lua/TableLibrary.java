@@ -32,7 +32,7 @@ final class TableLibrary {
       Object value = table.get((int) i);
       if (value == null || !Values.isText(value)) {
         throw arguments.runtime.error(
-            "invalid value (%s) at index %d in table for 'concat'"
+            "invalid value (%s) at index %s in table for 'concat'"
                 .formatted(Values.typeName(value), i));
       }
       result.append(Values.text(value));

@@ -295,7 +295,7 @@ public final class LockAnnotationParser {
   private void requireUnit(String leaseTime, LockedMethod locked) {
     if (LockSettings.lacksUnit(leaseTime, settings.requestTimeout())) {
       throw locked.invalid(
-          "its leaseTime '%s' is in milliseconds, and one request to Redis may take %d of them"
+          "its leaseTime '%s' is in milliseconds, and one request to Redis may take %s of them"
               .formatted(leaseTime, settings.requestTimeout().toMillis()),
           "Write leaseTime = \"%ss\" for seconds".formatted(leaseTime));
     }
