@@ -10,9 +10,16 @@ import io.holdfast.lock.ReleaseResult;
 import io.holdfast.lock.engine.SystemRuntime;
 import io.holdfast.lock.redis.RedisNode;
 import io.holdfast.lock.redis.RedisNodes;
+import io.holdfast.lock.redis.internal.connection.Endpoint;
+import io.holdfast.lock.redis.internal.failover.Master;
+import io.holdfast.lock.redis.internal.failover.Route;
 import io.holdfast.lock.testkit.RealTime;
+import io.holdfast.server.testing.MovingHost;
 import io.holdfast.server.testing.RealRedis;
 import io.holdfast.server.testing.RespClient;
+import io.lettuce.core.ClientOptions;
+import io.lettuce.core.RedisClient;
+import io.lettuce.core.RedisURI;
 import io.lettuce.core.SslOptions;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -115,7 +122,7 @@ class MovedMasterIT {
     others.stream()
         .filter(server -> !List.of(reached).contains(server))
         .forEach(server -> nodes.get(others.indexOf(server)).close());
-    nodes.add(host.node(TIMEOUT));
+    nodes.add(namedNode());
     RedLockClient client =
         closedLater(
             RedLocks.builder()
@@ -126,6 +133,17 @@ class MovedMasterIT {
                 .build(nodes, SystemRuntime.start("holdfast")));
     inTime().until(() -> client.status().voting() == reached.length + 1);
     return client;
+  }
+
+  /** Creates the node as {@code RedisNodes} does, because a quorum accepts no resolver. */
+  private RedisNode namedNode() {
+    RedisClient client = host.client("");
+    client.setOptions(ClientOptions.builder().autoReconnect(false).build());
+    Route route = Route.to(client, RedisURI.create("redis://" + MovingHost.NAME));
+    Master node =
+        new Master(route, new Endpoint(route.description(), client, TIMEOUT, ""), TIMEOUT);
+    node.connectLater();
+    return node;
   }
 
   private void promoteCopy() {

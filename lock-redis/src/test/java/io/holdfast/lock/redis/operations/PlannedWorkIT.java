@@ -14,10 +14,11 @@ import io.holdfast.lock.LeaseState;
 import io.holdfast.lock.LockClient;
 import io.holdfast.lock.LockOptions;
 import io.holdfast.lock.redis.RedisLocks;
-import io.holdfast.lock.redis.testing.MovingHost;
 import io.holdfast.lock.redis.testing.RealCluster;
+import io.holdfast.lock.redis.testing.RedisContract;
 import io.holdfast.server.embedded.TlsCertificate;
 import io.holdfast.server.testing.FreePort;
+import io.holdfast.server.testing.MovingHost;
 import io.holdfast.server.testing.RealRedis;
 import io.lettuce.core.SslOptions;
 import java.nio.file.Files;
@@ -44,10 +45,10 @@ class PlannedWorkIT {
     try (RealRedis old = RealRedis.start("--repl-diskless-sync-delay", "0");
         RealRedis next = RealRedis.start();
         MovingHost host = new MovingHost(old.port());
-        Workload service = new Workload(host.builder(""))) {
+        Workload service = new Workload(RedisContract.patient().client(host.client("")))) {
       replicate(next, old);
       host.pointAt(next.port());
-      host.awaitCheck();
+      inTime().until(host.nextCheck());
       service.awaitProgress();
       awaitReply(old, "FAILOVER TO 127.0.0.1 " + next.port(), "+OK");
       awaitReply(next, "ROLE", "master");

@@ -8,10 +8,12 @@ import io.holdfast.lock.Lease;
 import io.holdfast.lock.LeaseState;
 import io.holdfast.lock.LockClient;
 import io.holdfast.lock.ReleaseResult;
+import io.holdfast.lock.redis.RedisLocks;
 import io.holdfast.lock.redis.testing.LogWarnings;
-import io.holdfast.lock.redis.testing.MovingHost;
 import io.holdfast.lock.redis.testing.MovingMasterFixture;
 import io.holdfast.lock.redis.testing.RawRedis;
+import io.holdfast.lock.redis.testing.RedisContract;
+import io.holdfast.server.testing.MovingHost;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
@@ -43,7 +45,7 @@ class MovedHostIT extends MovingMasterFixture {
 
   @Test
   void promotedCopy_isFollowed_andLeasesAreVerified() throws Exception {
-    LockClient client = connect(host.builder(""));
+    LockClient client = connect(builder(""));
     Lease copied = client.lock("copied").acquire();
     inTime().until(() -> copy.command("EXISTS", "holdfast:{copied}").equals(":1\r\n"));
     copy.command("REPLICAOF", "NO", "ONE");
@@ -69,7 +71,7 @@ class MovedHostIT extends MovingMasterFixture {
     old.createUser("app", "pw", "-info");
     copy.createUser("app", "pw", "-info");
     copy.command("REPLICAOF", "NO", "ONE");
-    Lease missing = connect(host.builder("app:pw@")).lock(NAME).acquire();
+    Lease missing = connect(builder("app:pw@")).lock(NAME).acquire();
 
     host.pointAt(servers.replica().port());
 
@@ -79,7 +81,7 @@ class MovedHostIT extends MovingMasterFixture {
   @Test
   @Tag("slow")
   void connectionThatAwaitsReplicas_followsToo() {
-    connect(host.builder("").awaitReplicas(1, Duration.ofSeconds(1)));
+    connect(builder("").awaitReplicas(1, Duration.ofSeconds(1)));
     copy.command("REPLICAOF", "NO", "ONE");
 
     host.pointAt(servers.replica().port());
@@ -107,12 +109,16 @@ class MovedHostIT extends MovingMasterFixture {
     assertKeepsTheConnections("", servers.replica().port());
   }
 
+  private RedisLocks.Builder builder(String user) {
+    return RedisContract.patient().client(host.client(user));
+  }
+
   private void assertKeepsTheConnections(String user, int port) {
-    connect(host.builder(user));
+    connect(builder(user));
     List<String> before = connections(old);
 
     host.pointAt(port);
-    host.awaitCheck();
+    inTime().until(host.nextCheck());
 
     inTime().untilAsserted(() -> assertThat(connections(old)).hasSize(2).isEqualTo(before));
   }

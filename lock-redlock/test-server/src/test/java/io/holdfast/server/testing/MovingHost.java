@@ -1,9 +1,7 @@
-package io.holdfast.lock.redis.testing;
+package io.holdfast.server.testing;
 
-import static io.holdfast.lock.redis.testing.ReplicatedServers.inTime;
 import static java.util.concurrent.TimeUnit.SECONDS;
 
-import io.holdfast.lock.redis.RedisLocks;
 import io.lettuce.core.RedisClient;
 import io.lettuce.core.resource.ClientResources;
 import io.netty.resolver.AbstractAddressResolver;
@@ -16,6 +14,7 @@ import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
@@ -24,7 +23,7 @@ import java.util.concurrent.atomic.AtomicInteger;
  */
 public final class MovingHost implements AutoCloseable {
 
-  private static final String NAME = "locks.test";
+  public static final String NAME = "locks.test";
 
   private final AtomicInteger lookups = new AtomicInteger();
   private final ClientResources resources =
@@ -40,17 +39,17 @@ public final class MovingHost implements AutoCloseable {
     port = other;
   }
 
-  /** Returns a builder for a client of this name. The user is empty, or ends with an at sign. */
-  public RedisLocks.Builder builder(String user) {
+  /** Returns a client of this name. The user is empty, or ends with an at sign. */
+  public RedisClient client(String user) {
     RedisClient client = RedisClient.create(resources, "redis://" + user + NAME);
     clients.add(client);
-    return RedisContract.patient().client(client);
+    return client;
   }
 
-  /** Waits until the only client has checked the name, which it has when it begins again. */
-  public void awaitCheck() {
+  /** Returns a condition: the only client has completed a check of the name that begins later. */
+  public Callable<Boolean> nextCheck() {
     int before = lookups.get();
-    inTime().until(() -> lookups.get() >= before + 2);
+    return () -> lookups.get() >= before + 2; // A check is complete when the next one begins.
   }
 
   @Override
