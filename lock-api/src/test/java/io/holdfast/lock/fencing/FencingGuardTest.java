@@ -9,12 +9,12 @@ import io.holdfast.lock.LockOptions;
 import io.holdfast.lock.engine.DefaultLockClient;
 import io.holdfast.lock.engine.ScriptedBackend;
 import io.holdfast.lock.spi.AcquireReply.Granted;
+import io.holdfast.lock.testkit.DefaultLocale;
 import io.holdfast.lock.testkit.VirtualRuntime;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.time.Duration;
-import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -59,13 +59,8 @@ class FencingGuardTest extends FencingGuardContract implements OutdatedSnapshotC
   /** In Marathi, {@code %d} formats digits that databases cannot parse. */
   @Test
   void tableDefinition_doesNotDependOnTheDefaultLocale() {
-    Locale before = Locale.getDefault();
-    Locale.setDefault(Locale.forLanguageTag("mr-IN"));
-    try {
-      assertThat(FencingGuard.create().tableDefinition()).contains("VARCHAR(512)");
-    } finally {
-      Locale.setDefault(before);
-    }
+    DefaultLocale.withOtherDigits(
+        () -> assertThat(FencingGuard.create().tableDefinition()).contains("VARCHAR(512)"));
   }
 
   @ParameterizedTest

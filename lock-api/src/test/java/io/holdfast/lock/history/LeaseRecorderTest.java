@@ -8,12 +8,12 @@ import io.holdfast.lock.LeaseState;
 import io.holdfast.lock.LockClient;
 import io.holdfast.lock.LockOptions;
 import io.holdfast.lock.engine.DefaultLockClient;
+import io.holdfast.lock.testkit.DefaultLocale;
 import io.holdfast.lock.testkit.MemoryBackend;
 import io.holdfast.lock.testkit.VirtualRuntime;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
@@ -49,13 +49,7 @@ class LeaseRecorderTest {
   /** In Marathi, {@code %d} writes digits for which a history would ignore the line. */
   @Test
   void recordedLease_reachesAHistory_inAnyLocale() {
-    Locale before = Locale.getDefault();
-    Locale.setDefault(Locale.forLanguageTag("mr-IN"));
-    try {
-      runtime.granted(lock.acquireAsync().toCompletableFuture());
-    } finally {
-      Locale.setDefault(before);
-    }
+    DefaultLocale.withOtherDigits(() -> runtime.granted(lock.acquireAsync().toCompletableFuture()));
     LeaseHistory history = new LeaseHistory();
 
     lines.forEach(history::add);

@@ -3,10 +3,10 @@ package io.holdfast.lock.redis.internal.connection;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.holdfast.lock.testkit.DefaultLocale;
 import io.lettuce.core.RedisCredentials;
 import io.lettuce.core.RedisURI;
 import java.util.List;
-import java.util.Locale;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -111,16 +111,10 @@ class RedisAddressTest {
         .isEqualTo("redis-sentinel://a:26379,b:26380/main");
   }
 
-  /** In Marathi, {@code %d} writes other digits. */
   @Test
   void description_hasThePortAsItWasTyped_inAnyLocale() {
     RedisURI uri = RedisAddress.parse("redis://localhost:7000");
-    Locale before = Locale.getDefault();
-    Locale.setDefault(Locale.forLanguageTag("mr-IN"));
-    try {
-      assertThat(RedisAddress.describe(uri)).isEqualTo("redis://localhost:7000");
-    } finally {
-      Locale.setDefault(before);
-    }
+    DefaultLocale.withOtherDigits(
+        () -> assertThat(RedisAddress.describe(uri)).isEqualTo("redis://localhost:7000"));
   }
 }

@@ -20,11 +20,11 @@ import io.holdfast.lock.spi.LockKind;
 import io.holdfast.lock.spi.ReleaseAndAcquire;
 import io.holdfast.lock.spi.ReleaseReply;
 import io.holdfast.lock.spi.Turn;
+import io.holdfast.lock.testkit.DefaultLocale;
 import io.holdfast.lock.testkit.VirtualRuntime;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
@@ -319,13 +319,8 @@ class RedisBackendTest {
   void holder_repliesToInspection_inAnyLocale() {
     backend.watch(
         new Holder(new LocalLease("job", 42, LeaseState.HELD, Duration.ofMillis(7), LEASE)));
-    Locale before = Locale.getDefault();
-    Locale.setDefault(Locale.forLanguageTag("mr-IN"));
-    try {
-      inbox.onMessage.accept("who holds holdfast:inbox:operator job");
-    } finally {
-      Locale.setDefault(before);
-    }
+    DefaultLocale.withOtherDigits(
+        () -> inbox.onMessage.accept("who holds holdfast:inbox:operator job"));
 
     assertThat(node.last().args()).containsExactly("holdfast:inbox:operator", "job", "42", "7");
   }
