@@ -590,14 +590,20 @@ class QuorumRoundsTest {
         .contains("5000000000000001");
   }
 
+  /** The first master has a much higher token. Returns before the request that stores it runs. */
+  private CompletionStage<AcquireReply> acquireWithAHighToken() {
+    masters.servers.get(0).command("SET", "holdfast:fence", "5000000000000000");
+    CompletionStage<AcquireReply> reply = acquire();
+    masters.time.advance(Duration.ofNanos(150_000));
+    return reply;
+  }
+
   @Test
   void fencingToken_thatIsStored_leavesNoTimeout() {
     connect(3);
     masters.time.advance(SHORT_TIMEOUT);
     int before = masters.time.pending();
-    masters.servers.get(0).command("SET", "holdfast:fence", "5000000000000000");
-    CompletionStage<AcquireReply> reply = acquire();
-    masters.time.advance(Duration.ofNanos(150_000));
+    CompletionStage<AcquireReply> reply = acquireWithAHighToken();
     apply("mfm");
 
     masters.within(Duration.ofMillis(20), reply);
@@ -610,9 +616,7 @@ class QuorumRoundsTest {
     connect(3);
     masters.time.advance(SHORT_TIMEOUT);
     int before = masters.time.pending();
-    masters.servers.get(0).command("SET", "holdfast:fence", "5000000000000000");
-    CompletionStage<AcquireReply> reply = acquire();
-    masters.time.advance(Duration.ofNanos(150_000));
+    CompletionStage<AcquireReply> reply = acquireWithAHighToken();
     apply("mss");
     masters.time.advance(Duration.ofMillis(995));
     apply("mds"); // Starts the short timeout, 5 ms before the end of the long one.
@@ -626,9 +630,7 @@ class QuorumRoundsTest {
     connect(3);
     far(2);
     apply("ffd");
-    masters.servers.get(0).command("SET", "holdfast:fence", "5000000000000000");
-    CompletionStage<AcquireReply> reply = acquire();
-    masters.time.advance(Duration.ofNanos(150_000));
+    CompletionStage<AcquireReply> reply = acquireWithAHighToken();
     apply("mfd");
 
     assertThat(outcomeAfter(SHORT_TIMEOUT, reply)).isEqualTo("fails");
