@@ -61,7 +61,7 @@ public final class HostLookup implements RedisConnectionStateListener, AutoClose
   }
 
   /** Returns the addresses of an unresolved name; at least one. */
-  static CompletionStage<List<InetSocketAddress>> lookUp(
+  public static CompletionStage<List<InetSocketAddress>> lookUp(
       AddressResolverGroup<?> resolvers, EventExecutor ioThread, InetSocketAddress name) {
     AddressResolver<?> resolver = resolvers.getResolver(ioThread);
     CompletionStage<List<? extends SocketAddress>> all = stageOf(resolver.resolveAll(name));
@@ -81,7 +81,8 @@ public final class HostLookup implements RedisConnectionStateListener, AutoClose
                         found.stream().map(one -> named(name, one)).distinct().toList()));
   }
 
-  private static <T> CompletionStage<T> stageOf(Future<? extends T> future) {
+  /** Returns a stage that completes with the result of a lookup. */
+  public static <T> CompletionStage<T> stageOf(Future<? extends T> future) {
     CompletableFuture<T> stage = new CompletableFuture<>();
     future.addListener(
         done -> {

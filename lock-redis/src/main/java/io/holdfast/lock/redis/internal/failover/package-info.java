@@ -82,12 +82,13 @@
  * <h2>A cluster</h2>
  *
  * <p>A cluster has none of these objects. Lettuce keeps a connection to each master, opens it
- * again, and follows redirects. Two classes add what it lacks. After a failure of a connection for
- * commands, {@code TopologyRefresher} asks all nodes for the masters, and uses the first reply with
- * a later failover instead of waiting for the node that is down. When a node replies that the
+ * again, and follows redirects. Three classes add what it lacks. After a failure of a connection
+ * for commands, {@code TopologyRefresher} asks all nodes for the masters, and uses the first reply
+ * with a later failover instead of waiting for the node that is down. When a node replies that the
  * cluster is down, it starts Lettuce's own refresh. Any change of the masters counts as a change of
  * all keys. {@code ClusterInbox} subscribes at any node, because nodes forward messages to each
- * other, and replaces a connection that has become silent.
+ * other, and replaces a connection that has become silent. {@code ClusterResolver} gives Lettuce a
+ * working address of each host name, also while DNS is down.
  */
 @NullMarked
 package io.holdfast.lock.redis.internal.failover;

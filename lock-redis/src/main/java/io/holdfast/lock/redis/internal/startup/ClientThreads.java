@@ -2,6 +2,7 @@ package io.holdfast.lock.redis.internal.startup;
 
 import io.holdfast.lock.redis.internal.connection.JvmResolver;
 import io.holdfast.lock.redis.internal.connection.RunningTimer;
+import io.holdfast.lock.redis.internal.failover.ClusterResolver;
 import io.lettuce.core.AbstractRedisClient;
 import io.lettuce.core.SslOptions;
 import io.lettuce.core.event.DefaultEventPublisherOptions;
@@ -17,6 +18,7 @@ import io.netty.channel.EventLoopGroup;
 import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.handler.ssl.SslHandler;
+import io.netty.resolver.AddressResolverGroup;
 import io.netty.util.HashedWheelTimer;
 import io.netty.util.Timeout;
 import io.netty.util.Timer;
@@ -71,12 +73,17 @@ final class ClientThreads {
   private final ChannelGroup connections =
       new DefaultChannelGroup("holdfast", ImmediateEventExecutor.INSTANCE, true);
 
-  private ClientThreads(int ioThreads, Duration tick, @Nullable ClientResources network) {
+  private ClientThreads(
+      int ioThreads,
+      Duration tick,
+      @Nullable ClientResources network,
+      AddressResolverGroup<?> resolvers) {
     this.timer = new RunningTimer(new RetryingTimer(tick), tick, this::afterIoThreads);
     // Set here because ClientResources does not accept fewer than two I/O threads.
     this.io = new IoThreadProvider(ioThreads);
     this.resources =
         (network == null ? defaultSettings() : settingsOf(network))
+            .addressResolverGroup(resolvers)
             .eventLoopGroupProvider(io)
             .computationThreadPoolSize(MIN_COMPUTATION_THREADS)
             .reconnectDelay(Delay.constant(RECONNECT_DELAY))
@@ -86,18 +93,22 @@ final class ClientThreads {
             .build();
   }
 
+  private static AddressResolverGroup<?> resolversOf(@Nullable ClientResources network) {
+    return JvmResolver.ifBlocking(
+        network == null
+            ? DefaultClientResources.DEFAULT_ADDRESS_RESOLVER_GROUP
+            : network.addressResolverGroup());
+  }
+
   private static ClientResources.Builder defaultSettings() {
     return DefaultClientResources.builder()
-        .addressResolverGroup(
-            JvmResolver.ifBlocking(DefaultClientResources.DEFAULT_ADDRESS_RESOLVER_GROUP))
         // Nothing reads them, and each type of command would have histograms of 350 kB.
         .commandLatencyRecorder(CommandLatencyRecorder.disabled());
   }
 
-  /** Uses the application's name resolution, address mapping, metrics and tracing. */
+  /** Uses the application's address mapping, metrics and tracing. */
   private static ClientResources.Builder settingsOf(ClientResources network) {
     return DefaultClientResources.builder()
-        .addressResolverGroup(JvmResolver.ifBlocking(network.addressResolverGroup()))
         .socketAddressResolver(network.socketAddressResolver())
         .commandLatencyRecorder(network.commandLatencyRecorder())
         // A second publisher would reset the application's histograms.
@@ -171,7 +182,14 @@ final class ClientThreads {
    */
   static ClientThreads start(
       int ioThreads, Duration requestTimeout, @Nullable ClientResources network) {
-    return new ClientThreads(ioThreads, tick(requestTimeout), network);
+    return new ClientThreads(ioThreads, tick(requestTimeout), network, resolversOf(network));
+  }
+
+  /** Does the same for a cluster client, whose resolver has to choose a working address. */
+  static ClientThreads startForCluster(
+      int ioThreads, Duration requestTimeout, @Nullable ClientResources network, boolean isTls) {
+    return new ClientThreads(
+        ioThreads, tick(requestTimeout), network, new ClusterResolver(resolversOf(network), isTls));
   }
 
   /**

@@ -43,7 +43,9 @@ record NewClients(ConnectionOptions options, @Nullable ClientResources network)
 
   @Override
   public Provided<RedisClusterClient> cluster(List<RedisURI> uris) {
-    ClientThreads threads = ClientThreads.start(IO_THREADS, options.requestTimeout(), network);
+    ClientThreads threads =
+        ClientThreads.startForCluster(
+            IO_THREADS, options.requestTimeout(), network, uris.get(0).isSsl());
     RedisClusterClient client =
         new ClusterClient(threads.resources(), uris.stream().map(options::withTimeout).toList());
     client.setOptions(options.cluster(uris));
