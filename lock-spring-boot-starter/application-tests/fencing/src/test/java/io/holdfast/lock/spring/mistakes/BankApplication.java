@@ -179,6 +179,13 @@ final class BankApplication implements AutoCloseable {
     }
   }
 
+  /** Creates an account with JPA, which writes the row at the next flush. */
+  void open(int id) {
+    Account account = new Account();
+    account.id = id;
+    entities.persist(account);
+  }
+
   /** Returns work that first reads the other account. */
   Runnable afterARead(Runnable work) {
     return () -> {

@@ -153,6 +153,19 @@ abstract class MistakesContract {
   }
 
   @Test
+  void unlock_afterAnInnerTransactionUnderAnEarlierLock_refusesTheCommit() {
+    Runnable work =
+        () -> {
+          under(lock, () -> bank.inNewTransaction(() -> app.balance(2)));
+          under(app.locks.reentrantLock("later"), app::deposit);
+        };
+
+    assertThatIllegalStateException()
+        .isThrownBy(() -> bank.inTransaction(work))
+        .withMessageContainingAll("release-before-commit", "lock 'later'");
+  }
+
+  @Test
   void unlock_afterAStatementAndAnInnerTransaction_onlyWarns() {
     assertOnlyWarned(
         "release-before-commit",

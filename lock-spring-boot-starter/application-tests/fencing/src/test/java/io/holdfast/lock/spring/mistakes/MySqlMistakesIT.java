@@ -22,13 +22,16 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.jdbc.core.ConnectionCallback;
 import org.springframework.jdbc.core.StatementCallback;
 
-/** Runs the contract on a real MySQL server. */
+/** Runs the contracts on a real MySQL server. */
 @DisplayName("[mysql]")
 @Tag("ci")
 @EnabledIf(
     value = "io.holdfast.lock.fencing.MySqlServer#isAvailable",
     disabledReason = "MySQL is not installed")
 class MySqlMistakesIT {
+
+  private static final String READ_COMMITTED =
+      "&sessionVariables=transaction_isolation='READ-COMMITTED'";
 
   private static MySqlServer server;
   private static String url;
@@ -77,6 +80,32 @@ class MySqlMistakesIT {
     @Override
     String url() {
       return url;
+    }
+  }
+
+  @Nested
+  @Tag("slow")
+  class AcceptedMistakes extends AcceptedMistakesContract {
+    @Override
+    String url() {
+      return url;
+    }
+  }
+
+  @Nested
+  class LoadedEntities extends LoadedEntitiesContract {
+    @Override
+    String url() {
+      return url + READ_COMMITTED;
+    }
+  }
+
+  @Nested
+  @Tag("slow")
+  class LongTransactions extends LongTransactionContract {
+    @Override
+    String url() {
+      return url + READ_COMMITTED;
     }
   }
 

@@ -20,7 +20,7 @@ import org.postgresql.PGConnection;
 import org.postgresql.copy.CopyIn;
 import org.springframework.jdbc.core.ConnectionCallback;
 
-/** Runs the contract on a real PostgreSQL server. */
+/** Runs the contracts on a real PostgreSQL server. */
 @DisplayName("[postgresql]")
 @Tag("ci")
 @EnabledIf(
@@ -72,6 +72,32 @@ class PostgresMistakesIT {
       super(Access.MYBATIS);
     }
 
+    @Override
+    String url() {
+      return url;
+    }
+  }
+
+  @Nested
+  @Tag("slow")
+  class AcceptedMistakes extends AcceptedMistakesContract {
+    @Override
+    String url() {
+      return url;
+    }
+  }
+
+  @Nested
+  class LoadedEntities extends LoadedEntitiesContract {
+    @Override
+    String url() {
+      return url;
+    }
+  }
+
+  @Nested
+  @Tag("slow")
+  class LongTransactions extends LongTransactionContract {
     @Override
     String url() {
       return url;

@@ -1,0 +1,110 @@
+package io.holdfast.lock.spring.mistakes;
+
+import static io.holdfast.lock.spring.mistakes.BankApplication.under;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
+
+import io.holdfast.lock.spring.internal.mistakes.Finding;
+import io.holdfast.lock.spring.mistakes.BankApplication.Access;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** One helper serves a harmless lock on a cache and a lock on the stock, in one transaction. */
+abstract class AcceptedMistakesContract {
+
+  abstract String url();
+
+  private BankApplication accepting(String entry) {
+    return new BankApplication(
+        url(),
+        Access.JDBC,
+        "holdfast.lock.mistakes=fail",
+        "holdfast.lock.accepted-mistakes=" + entry);
+  }
+
+  /** Calls a second helper, so that the lines that matter are two frames above the release. */
+  private static void withLock(BankApplication app, String name) {
+    under(app.locks.reentrantLock(name), () -> {});
+  }
+
+  private static void order(BankApplication app) {
+    app.bank.inTransaction(
+        () -> {
+          withLock(app, "cache:1");
+          withLock(app, "stock:1");
+        });
+  }
+
+  private List<Finding> findings() {
+    try (BankApplication app = new BankApplication(url(), Access.JDBC)) {
+      return app.findingsOf(() -> order(app));
+    }
+  }
+
+  private static void assertOnlyTheStockIsRefused(BankApplication app, Runnable work) {
+    assertThatIllegalStateException().isThrownBy(work::run).withMessageContaining("'stock:1'");
+    assertThat(app.findings()).hasSize(1);
+  }
+
+  @Test
+  void eachCallOfTheHelper_hasAFindingThatNamesItsLine() {
+    List<Finding> found = findings();
+
+    assertThat(found)
+        .hasSize(2)
+        .allSatisfy(
+            each ->
+                assertThat(each.problem())
+                    .containsPattern("\\.order\\(AcceptedMistakesContract.java:\\d+\\)"));
+    assertThat(found.get(0).id()).isNotEqualTo(found.get(1).id());
+  }
+
+  @Test
+  void entryOfTheCache_leavesTheStockReported() {
+    Finding ofCache =
+        findings().stream()
+            .filter(each -> each.problem().contains("'cache:1'"))
+            .findAny()
+            .orElseThrow();
+
+    try (BankApplication app = accepting(ofCache.id())) {
+      assertOnlyTheStockIsRefused(app, () -> order(app));
+    }
+  }
+
+  @Test
+  void nameOfTheCache_leavesTheStockReported() {
+    try (BankApplication app = accepting("cache:*")) {
+      assertOnlyTheStockIsRefused(app, () -> order(app));
+    }
+  }
+
+  @Test
+  void nameOfTheCache_leavesTheStockReportedAtTheSameLine() {
+    try (BankApplication app = accepting("cache:*")) {
+      Runnable both = () -> List.of("cache:1", "stock:1").forEach(name -> withLock(app, name));
+
+      assertOnlyTheStockIsRefused(app, () -> app.bank.inTransaction(both));
+    }
+  }
+
+  @Test
+  void entryWithoutLines_acceptsAllCallsOfTheHelperInThatTransaction() {
+    String entry =
+        "release-before-commit:%s.under@%s.inTransaction"
+            .formatted(BankApplication.class.getName(), Bank.class.getName());
+
+    try (BankApplication app = accepting(entry)) {
+      assertThat(app.findingsOf(() -> order(app))).isEmpty();
+    }
+  }
+
+  @Test
+  void name_acceptsTheSnapshotOfAnAnnotatedMethod() {
+    try (BankApplication app = accepting("account")) {
+      app.bank.repeatable(app.afterARead(() -> app.bank.locked(app::deposit)));
+
+      assertThat(app.findings()).isEmpty();
+    }
+  }
+}
