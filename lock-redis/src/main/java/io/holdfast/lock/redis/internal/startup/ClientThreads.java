@@ -89,7 +89,9 @@ final class ClientThreads {
             .reconnectDelay(Delay.constant(RECONNECT_DELAY))
             .timer(timer)
             .nettyCustomizer(
-                customizer(network == null ? new NettyCustomizer() {} : network.nettyCustomizer()))
+                customizer(
+                    network == null ? new NettyCustomizer() {} : network.nettyCustomizer(),
+                    resolvers))
             .build();
   }
 
@@ -116,7 +118,8 @@ final class ClientThreads {
         .tracing(network.tracing());
   }
 
-  private NettyCustomizer customizer(NettyCustomizer application) {
+  private NettyCustomizer customizer(
+      NettyCustomizer application, AddressResolverGroup<?> resolvers) {
     return new NettyCustomizer() {
       @Override
       public void afterBootstrapInitialized(Bootstrap bootstrap) {
@@ -129,6 +132,9 @@ final class ClientThreads {
         leaveTlsTimeoutToLettuce(connection);
         connections.add(connection);
         application.afterChannelInitialized(connection);
+        if (resolvers instanceof ClusterResolver cluster) {
+          cluster.watch(connection);
+        }
       }
     };
   }

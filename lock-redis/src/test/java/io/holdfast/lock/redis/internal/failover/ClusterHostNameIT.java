@@ -120,6 +120,16 @@ class ClusterHostNameIT {
     }
 
     @Test
+    void connect_whenTheFirstAddressWorks_leavesTheSecondAlone() {
+      FaultyRedis second = link();
+      host.pointAt(server.port(), second.port());
+
+      acquire(connectByName(), NAME);
+
+      assertThat(second.requests()).isZero();
+    }
+
+    @Test
     void firstAddressDies_leaseIsKeptThroughTheSecond() {
       FaultyRedis first = link();
       host.pointAt(first.port(), server.port());
