@@ -3,6 +3,7 @@ package io.holdfast.lock.spring.core.autoconfigure;
 import io.holdfast.server.embedded.InMemoryRedis;
 import io.lettuce.core.RedisClient;
 import io.lettuce.core.RedisURI;
+import io.lettuce.core.ScanArgs;
 import io.lettuce.core.api.sync.RedisCommands;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -51,11 +52,13 @@ final class AotBuild implements AutoCloseable {
     }
   }
 
+  /** Does not use KEYS, because Lettuce has changed the signature of that method. */
   private String findLock() {
+    ScanArgs lock = ScanArgs.Builder.matches("*{report}").limit(1000);
     return servers.entrySet().stream()
         .flatMap(
             server ->
-                server.getValue().keys("*{report}").stream()
+                server.getValue().scan(lock).getKeys().stream()
                     .map(key -> server.getKey() + "/" + key))
         .toList()
         .toString();
