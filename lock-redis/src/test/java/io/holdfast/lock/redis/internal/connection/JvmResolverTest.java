@@ -19,6 +19,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class JvmResolverTest {
 
@@ -78,6 +81,21 @@ class JvmResolverTest {
         .get(1, MINUTES);
 
     assertThat(threads).containsExactly(Thread.currentThread());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"localhost, true", "10.0.0.7, true", "fe80::1, true", "locks.test, false"})
+  void isFixed_holdsForHostsThatNeedNoNameServer(String host, boolean expected) {
+    assertThat(JvmResolver.isFixed(host)).isEqualTo(expected);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"10.0.0.7", "2001:db8::1", "fe80::1%3"})
+  void named_keepsTheAddressAndItsScope(String literal) throws UnknownHostException {
+    InetAddress address = InetAddress.getByName(literal);
+
+    assertThat(JvmResolver.named("locks.test", address))
+        .hasToString("locks.test/" + address.getHostAddress());
   }
 
   @Test
