@@ -71,8 +71,13 @@ public final class MovingHost implements AutoCloseable {
 
   /** Returns a condition: the only client has completed a check of the name that begins later. */
   public Callable<Boolean> nextCheck() {
+    return afterLookups(2); // A check is complete when the next one begins.
+  }
+
+  /** Returns a condition: so many more lookups have begun. */
+  public Callable<Boolean> afterLookups(int count) {
     int before = lookups.get();
-    return () -> lookups.get() >= before + 2; // A check is complete when the next one begins.
+    return () -> lookups.get() >= before + count;
   }
 
   @Override

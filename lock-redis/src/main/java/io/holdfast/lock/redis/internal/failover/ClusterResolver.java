@@ -8,8 +8,10 @@ import io.holdfast.lock.spi.TimeSource;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelPromise;
 import io.netty.channel.EventLoop;
+import io.netty.handler.ssl.SslHandler;
 import io.netty.resolver.AbstractAddressResolver;
 import io.netty.resolver.AddressResolver;
 import io.netty.resolver.AddressResolverGroup;
@@ -22,6 +24,8 @@ import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -34,15 +38,19 @@ import org.slf4j.LoggerFactory;
  * has failed.
  *
  * <pre>
- * event                                    result
- * a lookup succeeds                        the last good address if the answer has it, else the first
- * a lookup fails, or takes too long        the same, from the previous answer
- * a connection fails before any reply,     all addresses are probed, and the first that replies
- *   or has no reply for a second           becomes the last good address
- * that is another address                  the connection is closed, so that Lettuce tries again
+ * event                                  result
+ * a lookup succeeds                      the preferred address if the answer has it, else the first
+ * a lookup fails, or takes too long      the same, from the previous answer
+ * a connection has no reply for a second all addresses are probed, beginning with this one
+ * a connection ends before Redis has     all addresses are probed, ending with this one
+ *   accepted a command
+ * another address answers a probe first  it becomes the preferred address, and the connection is
+ *                                          closed, so that Lettuce tries again
  * </pre>
  *
- * <p>A healthy server is never probed, because it would count each probe as an error. Thread-safe.
+ * <p>A server that replies in time is not probed, because it may count each probe as an error. An
+ * address may answer probes and still be useless, as with a wrong certificate, so one that has
+ * failed goes to the end of the list. Thread-safe.
  */
 public final class ClusterResolver extends AddressResolverGroup<InetSocketAddress> {
 
@@ -54,9 +62,8 @@ public final class ClusterResolver extends AddressResolverGroup<InetSocketAddres
   private static final Duration PROBE_DELAY = Duration.ofSeconds(1);
 
   private final AddressResolverGroup<?> resolvers;
-  private final boolean isTls;
 
-  /** The last answer for each name, with the last good address first. */
+  /** The last answer for each name, with the preferred address first. */
   private final Map<InetSocketAddress, List<InetSocketAddress>> answers = new ConcurrentHashMap<>();
 
   /**
@@ -64,17 +71,16 @@ public final class ClusterResolver extends AddressResolverGroup<InetSocketAddres
    *
    * @param resolvers look up the names, without blocking
    */
-  public ClusterResolver(AddressResolverGroup<?> resolvers, boolean isTls) {
+  public ClusterResolver(AddressResolverGroup<?> resolvers) {
     this.resolvers = resolvers;
-    this.isTls = isTls;
   }
 
   /**
-   * Watches a new connection until its first reply. Call this after the application has added its
+   * Watches a new connection until it works. Call this after the application has added its
    * handlers, so that a connection through a proxy shows the proxy's address, and causes no probes.
    */
   public void watch(Channel connection) {
-    connection.pipeline().addFirst(new FirstReply());
+    connection.pipeline().addFirst(new NewConnection(connection));
   }
 
   @Override
@@ -85,6 +91,18 @@ public final class ClusterResolver extends AddressResolverGroup<InetSocketAddres
   private static List<InetSocketAddress> startingWith(
       InetSocketAddress first, List<InetSocketAddress> addresses) {
     return addresses.stream().sorted(Comparator.comparing(next -> !next.equals(first))).toList();
+  }
+
+  private static List<InetSocketAddress> endingWith(
+      InetSocketAddress last, List<InetSocketAddress> addresses) {
+    return addresses.stream().sorted(Comparator.comparing(last::equals)).toList();
+  }
+
+  private static List<InetSocketAddress> merge(
+      List<InetSocketAddress> previous, List<InetSocketAddress> answer) {
+    return Set.copyOf(previous).equals(Set.copyOf(answer))
+        ? previous
+        : startingWith(previous.get(0), answer);
   }
 
   private final class Resolver extends AbstractAddressResolver<InetSocketAddress> {
@@ -121,9 +139,7 @@ public final class ClusterResolver extends AddressResolverGroup<InetSocketAddres
       List<InetSocketAddress> previous = answers.get(name);
       CompletionStage<List<InetSocketAddress>> lookup =
           HostLookup.lookUp(resolvers, executor(), name)
-              .thenApply(
-                  answer ->
-                      answers.merge(name, answer, (old, now) -> startingWith(old.get(0), now)));
+              .thenApply(answer -> answers.merge(name, answer, ClusterResolver::merge));
       if (previous == null) {
         return lookup;
       }
@@ -148,11 +164,18 @@ public final class ClusterResolver extends AddressResolverGroup<InetSocketAddres
     }
   }
 
-  /** Searches for a better address if its connection gets no reply. Runs on that I/O thread. */
-  private final class FirstReply extends ChannelDuplexHandler {
+  /** Searches for a better address if its connection does not work. Runs on that I/O thread. */
+  private final class NewConnection extends ChannelDuplexHandler {
 
-    private boolean hasSearched;
+    private final Channel connection;
+    private final boolean isTls;
     private boolean hasReply;
+    private boolean hasWorked;
+
+    NewConnection(Channel connection) {
+      this.connection = connection;
+      this.isTls = connection.pipeline().get(SslHandler.class) != null;
+    }
 
     @Override
     public void connect(
@@ -160,24 +183,17 @@ public final class ClusterResolver extends AddressResolverGroup<InetSocketAddres
         SocketAddress remote,
         SocketAddress local,
         ChannelPromise result) {
-      if (remote instanceof InetSocketAddress address) {
-        searchIfSilent(context.channel(), address);
+      if (remote instanceof InetSocketAddress address && !namesOf(address).isEmpty()) {
+        ChannelHandlerContext decrypting =
+            isTls ? context.pipeline().context(SslHandler.class) : context;
+        context.pipeline().addAfter(decrypting.name(), null, new FirstSuccess());
+        for (InetSocketAddress name : namesOf(address)) {
+          searchLaterIfSilent(name, address);
+          var unused =
+              connection.closeFuture().addListener(closed -> searchIfFailed(name, address));
+        }
       }
       var unused = context.connect(remote, local, result);
-    }
-
-    private void searchIfSilent(Channel connection, InetSocketAddress address) {
-      Runnable search = () -> searchOnce(connection, address);
-      TimeSource.Cancellable timer =
-          new IoThreadTime(connection.eventLoop()).schedule(PROBE_DELAY, search);
-      var unused =
-          connection
-              .closeFuture()
-              .addListener(
-                  closed -> {
-                    timer.cancel();
-                    search.run();
-                  });
     }
 
     @Override
@@ -187,32 +203,76 @@ public final class ClusterResolver extends AddressResolverGroup<InetSocketAddres
       context.fireChannelRead(reply);
     }
 
-    private void searchOnce(Channel connection, InetSocketAddress address) {
-      if (!hasReply && !hasSearched) {
-        hasSearched = true;
-        answers.forEach(
-            (name, answer) -> {
-              if (answer.size() > 1 && answer.contains(address)) {
-                search(connection, name, startingWith(address, answer));
-              }
-            });
-      }
+    /** Returns the names that have this address and at least one more. */
+    private List<InetSocketAddress> namesOf(InetSocketAddress address) {
+      return answers.entrySet().stream()
+          .filter(answer -> answer.getValue().size() > 1 && answer.getValue().contains(address))
+          .map(Map.Entry::getKey)
+          .toList();
     }
 
-    private void search(
-        Channel connection, InetSocketAddress name, List<InetSocketAddress> addresses) {
-      EventLoop ioThread = connection.eventLoop();
-      AddressRace.run(
-              addresses,
-              next -> AddressProbe.start(ioThread, next, isTls),
-              new IoThreadTime(ioThread))
-          .thenAccept(
-              good -> {
-                if (!hasReply && !good.equals(addresses.get(0))) {
-                  answers.computeIfPresent(name, (any, answer) -> startingWith(good, answer));
+    private void searchLaterIfSilent(InetSocketAddress name, InetSocketAddress address) {
+      new IoThreadTime(connection.eventLoop())
+          .schedule(PROBE_DELAY, () -> searchIfSilent(name, address));
+    }
+
+    private void searchIfSilent(InetSocketAddress name, InetSocketAddress address) {
+      if (hasReply || !connection.isOpen()) {
+        return;
+      }
+      probe(name, startingWith(address, answerOf(name)))
+          .whenComplete(
+              (good, failure) -> {
+                if (failure != null) {
+                  searchLaterIfSilent(name, address);
+                } else if (!hasReply && !good.equals(address)) {
+                  prefer(name, good, address);
                   var unused = connection.close();
                 }
               });
+    }
+
+    private void searchIfFailed(InetSocketAddress name, InetSocketAddress address) {
+      List<InetSocketAddress> answer = answerOf(name);
+      if (!hasWorked && answer.get(0).equals(address)) {
+        probe(name, endingWith(address, answer)).thenAccept(good -> prefer(name, good, address));
+      }
+    }
+
+    private List<InetSocketAddress> answerOf(InetSocketAddress name) {
+      return Objects.requireNonNull(answers.get(name));
+    }
+
+    private CompletionStage<InetSocketAddress> probe(
+        InetSocketAddress name, List<InetSocketAddress> addresses) {
+      EventLoop ioThread = connection.eventLoop();
+      String tlsHost = isTls ? name.getHostString() : null;
+      return AddressRace.run(
+          addresses,
+          next -> AddressProbe.start(ioThread, next, tlsHost),
+          new IoThreadTime(ioThread));
+    }
+
+    /** Has no effect if a quicker search has already replaced the failed address. */
+    private void prefer(InetSocketAddress name, InetSocketAddress good, InetSocketAddress failed) {
+      answers.computeIfPresent(
+          name,
+          (any, answer) ->
+              answer.get(0).equals(failed)
+                  ? startingWith(good, endingWith(failed, answer))
+                  : answer);
+    }
+
+    /** Notes the first reply of Redis that is not an error. */
+    private final class FirstSuccess extends ChannelInboundHandlerAdapter {
+      @Override
+      public void channelRead(ChannelHandlerContext context, Object reply) {
+        if (!AddressProbe.startsWith(reply, "-")) {
+          hasWorked = true;
+          context.pipeline().remove(this);
+        }
+        context.fireChannelRead(reply);
+      }
     }
   }
 

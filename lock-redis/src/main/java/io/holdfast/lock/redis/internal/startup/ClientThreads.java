@@ -193,9 +193,9 @@ final class ClientThreads {
 
   /** Does the same for a cluster client, whose resolver has to choose a working address. */
   static ClientThreads startForCluster(
-      int ioThreads, Duration requestTimeout, @Nullable ClientResources network, boolean isTls) {
+      int ioThreads, Duration requestTimeout, @Nullable ClientResources network) {
     return new ClientThreads(
-        ioThreads, tick(requestTimeout), network, new ClusterResolver(resolversOf(network), isTls));
+        ioThreads, tick(requestTimeout), network, new ClusterResolver(resolversOf(network)));
   }
 
   /**

@@ -44,8 +44,7 @@ record NewClients(ConnectionOptions options, @Nullable ClientResources network)
   @Override
   public Provided<RedisClusterClient> cluster(List<RedisURI> uris) {
     ClientThreads threads =
-        ClientThreads.startForCluster(
-            IO_THREADS, options.requestTimeout(), network, uris.get(0).isSsl());
+        ClientThreads.startForCluster(IO_THREADS, options.requestTimeout(), network);
     RedisClusterClient client =
         new ClusterClient(threads.resources(), uris.stream().map(options::withTimeout).toList());
     client.setOptions(options.cluster(uris));

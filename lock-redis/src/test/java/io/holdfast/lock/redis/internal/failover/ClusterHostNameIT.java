@@ -2,6 +2,7 @@ package io.holdfast.lock.redis.internal.failover;
 
 import static io.holdfast.lock.redis.testing.MovingMasterFixture.canAcquire;
 import static io.holdfast.lock.redis.testing.ReplicatedServers.inTime;
+import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -9,18 +10,26 @@ import io.holdfast.lock.Lease;
 import io.holdfast.lock.LockClient;
 import io.holdfast.lock.ReleaseResult;
 import io.holdfast.lock.redis.RedisLocks;
+import io.holdfast.lock.redis.testing.RawRedis;
 import io.holdfast.lock.redis.testing.RedisContract;
-import io.holdfast.lock.redis.testing.ServerFixture;
 import io.holdfast.lock.redis.testing.TestServer;
 import io.holdfast.server.embedded.FaultyRedis;
+import io.holdfast.server.embedded.InMemoryRedis;
+import io.holdfast.server.embedded.TlsCertificate;
 import io.holdfast.server.testing.FreePort;
 import io.holdfast.server.testing.MovingHost;
+import io.lettuce.core.SslOptions;
+import io.lettuce.core.cluster.ClusterClientOptions;
 import io.lettuce.core.cluster.RedisClusterClient;
 import io.lettuce.core.internal.HostAndPort;
 import io.lettuce.core.resource.ClientResources;
 import io.lettuce.core.resource.MappingSocketAddressResolver;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Nested;
@@ -34,9 +43,53 @@ class ClusterHostNameIT {
   @Nested
   @DisplayName("[embedded]")
   class Embedded extends Contract {
+
+    private final TlsCertificate certificate = TlsCertificate.selfSigned(MovingHost.NAME);
+
     @Override
     public TestServer start(String... config) {
       return TestServer.embedded(config);
+    }
+
+    /** The connect timeout is so long that only a probe can end the wait. */
+    @Test
+    void tls_whenTheFirstAddressIsSilent_usesTheSecond() {
+      InMemoryRedis silent = startWithTls(certificate);
+      silent.stop();
+      closed(silent::resume);
+      host.pointAt(silent.tlsPort(), startWithTls(certificate).tlsPort());
+
+      assertThat(acquire(connectWithTls(), NAME).isHeld()).isTrue();
+    }
+
+    @Test
+    void tls_afterAReconnectToAWrongCertificate_returnsToTheOtherAddress() {
+      InMemoryRedis right = startWithTls(certificate);
+      InMemoryRedis wrong = startWithTls(TlsCertificate.selfSigned("other.test"));
+      host.pointAt(right.tlsPort());
+      LockClient client = connectWithTls();
+
+      host.pointAt(wrong.tlsPort());
+      RawRedis.at(right.port()).command("CLIENT", "KILL", "TYPE", "normal");
+      inTime().until(host.afterLookups(2));
+      host.pointAt(wrong.tlsPort(), right.tlsPort());
+
+      inTime().until(() -> canAcquire(client));
+    }
+
+    private InMemoryRedis startWithTls(TlsCertificate own) {
+      InMemoryRedis node =
+          closed(InMemoryRedis.builder().config("cluster-enabled", "yes").tls(own).start());
+      assignAllSlots(node.port());
+      return node;
+    }
+
+    private LockClient connectWithTls() {
+      RedisClusterClient own = client("rediss://");
+      SslOptions tls =
+          SslOptions.builder().jdkSslProvider().trustManager(certificate.file().toFile()).build();
+      own.setOptions(ClusterClientOptions.builder().sslOptions(tls).build());
+      return connect(own);
     }
   }
 
@@ -51,10 +104,9 @@ class ClusterHostNameIT {
     }
   }
 
-  abstract static class Contract extends ServerFixture {
+  abstract static class Contract extends AddressChoiceContract {
 
-    private MovingHost host;
-    private RedisClusterClient own;
+    private ClientResources resources;
 
     @Override
     public String[] config() {
@@ -64,10 +116,8 @@ class ClusterHostNameIT {
     /** The mapping has the effect of a node that announces the host name. */
     @BeforeEach
     void nameTheCluster() {
-      command("CLUSTER", "ADDSLOTSRANGE", "0", "16383");
-      inTime().until(() -> command("CLUSTER", "INFO").contains("state:ok"));
-      host = closed(new MovingHost(server.port()));
-      ClientResources resources =
+      assignAllSlots(server.port());
+      resources =
           ClientResources.builder()
               .addressResolverGroup(host.resources().addressResolverGroup())
               .socketAddressResolver(
@@ -75,46 +125,92 @@ class ClusterHostNameIT {
                       (HostAndPort any) -> HostAndPort.of(MovingHost.NAME, 6379)))
               .build();
       closed(() -> resources.shutdown(0, 0, TimeUnit.SECONDS).get());
-      own = closed(RedisClusterClient.create(resources, "redis://" + MovingHost.NAME));
     }
 
-    private LockClient connectByName() {
+    static void assignAllSlots(int port) {
+      RawRedis node = RawRedis.at(port);
+      node.command("CLUSTER", "ADDSLOTSRANGE", "0", "16383");
+      inTime().until(() -> node.command("CLUSTER", "INFO").contains("state:ok"));
+    }
+
+    final RedisClusterClient client(String beforeTheHost) {
+      return closed(RedisClusterClient.create(resources, beforeTheHost + MovingHost.NAME));
+    }
+
+    final LockClient connect(RedisClusterClient own) {
       return connect(RedisContract.patient().connectTimeout(Duration.ofMinutes(1)).client(own));
     }
 
-    private void assertKeepsItsLease(Runnable fault) {
+    @Override
+    final LockClient connectByName() {
+      return connect(client("redis://"));
+    }
+
+    /** Returns the port of a server that has no room for another client. */
+    private int startFullServer() throws IOException {
+      int port = closed(start()).port();
+      Socket onlyClient = closed(new Socket(InetAddress.getLoopbackAddress(), port));
+      onlyClient.getOutputStream().write("CONFIG SET maxclients 1\r\n".getBytes(US_ASCII));
+      assertThat(onlyClient.getInputStream().readNBytes(3)).asString(US_ASCII).isEqualTo("+OK");
+      return port;
+    }
+
+    @Test
+    void connect_whenTheFirstAddressIsFull_usesTheSecond() throws IOException {
+      host.pointAt(startFullServer(), server.port());
+
+      assertThat(acquire(connectByName(), NAME).isHeld()).isTrue();
+    }
+
+    @Test
+    void connect_whenTheSecondAddressAsksForAPassword_usesIt() {
+      command("CONFIG", "SET", "requirepass", "secret");
+      host.pointAt(FreePort.next(), server.port());
+
+      assertThat(acquire(connect(client("redis://secret@")), NAME).isHeld()).isTrue();
+    }
+
+    @Test
+    void connect_whenTheSecondAddressForbidsAnonymousPings_usesIt() {
+      command("ACL", "SETUSER", "locks", "on", ">secret", "~*", "&*", "+@all");
+      command("ACL", "SETUSER", "default", "-@all");
+      host.pointAt(FreePort.next(), server.port());
+
+      assertThat(acquire(connect(client("redis://locks:secret@")), NAME).isHeld()).isTrue();
+    }
+
+    @Test
+    void firstAddressReturns_whileTheSecondIsFull_isUsedAgain() throws IOException {
+      assertReturnsToTheFirstAddress(startFullServer());
+    }
+
+    @Test
+    void firstAddressReturns_whileTheOthersAnswerProbesButRejectTheClient_isUsedAgain() {
+      assertReturnsToTheFirstAddress(
+          closed(start("--requirepass", "other")).port(),
+          closed(start("--requirepass", "other")).port());
+    }
+
+    private void assertReturnsToTheFirstAddress(int... uselessPorts) {
+      FaultyRedis first = link();
+      host.pointAt(
+          IntStream.concat(IntStream.of(first.port()), IntStream.of(uselessPorts)).toArray());
       LockClient client = connectByName();
       Lease lease = acquire(client, NAME);
 
-      fault.run();
-      command("CLIENT", "KILL", "TYPE", "normal");
+      cutOff(first);
+      inTime().until(host.afterLookups(10));
+      first.heal();
 
       inTime().until(() -> canAcquire(client));
       assertThat(lease.release()).isEqualTo(ReleaseResult.RELEASED);
     }
 
     @Test
-    void connect_whenTheFirstAddressRefuses_usesTheSecond() {
-      host.pointAt(FreePort.next(), server.port());
-
-      assertThat(acquire(connectByName(), NAME).isHeld()).isTrue();
-    }
-
-    @Test
-    void connect_whenTheFirstAddressIsSilent_usesTheSecond() {
-      TestServer silent = closed(start());
-      silent.stop();
-      closed(silent::resume);
-      host.pointAt(silent.port(), server.port());
-
-      assertThat(acquire(connectByName(), NAME).isHeld()).isTrue();
-    }
-
-    @Test
     void connect_whenAllAddressesRefuse_reportsTheRefusal() {
       host.pointAt(FreePort.next(), FreePort.next());
       RedisLocks.Builder builder =
-          RedisLocks.builder().connectTimeout(Duration.ofSeconds(3)).client(own);
+          RedisLocks.builder().connectTimeout(Duration.ofSeconds(3)).client(client("redis://"));
 
       assertThatThrownBy(builder::connect).hasMessageContaining("refused");
     }
@@ -130,29 +226,11 @@ class ClusterHostNameIT {
     }
 
     @Test
-    void firstAddressDies_leaseIsKeptThroughTheSecond() {
-      FaultyRedis first = link();
-      host.pointAt(first.port(), server.port());
-
-      assertKeepsItsLease(() -> cutOff(first));
-    }
-
-    @Test
-    void reconnect_whileLookupsFail_keepsTheLease() {
-      assertKeepsItsLease(host::pointAt);
-    }
-
-    @Test
-    void reconnect_whileLookupsHang_keepsTheLease() {
-      assertKeepsItsLease(host::hang);
-    }
-
-    @Test
     void reconnect_afterTheNameHasMoved_usesTheNewAddress() {
       FaultyRedis old = link();
       host.pointAt(old.port());
 
-      assertKeepsItsLease(
+      assertKeepsItsLeaseInAReconnect(
           () -> {
             host.pointAt(server.port());
             cutOff(old);

@@ -12,7 +12,6 @@ import io.holdfast.lock.redis.RedisLocks;
 import io.holdfast.lock.redis.testing.LogWarnings;
 import io.holdfast.lock.redis.testing.RawRedis;
 import io.holdfast.lock.redis.testing.RedisContract;
-import io.holdfast.lock.redis.testing.ServerFixture;
 import io.holdfast.lock.redis.testing.TestServer;
 import io.holdfast.lock.testkit.ExpectedErrors;
 import io.holdfast.server.embedded.FaultyRedis;
@@ -217,14 +216,12 @@ class HostNameIT {
     }
   }
 
-  abstract static class Contract extends ServerFixture {
+  abstract static class Contract extends AddressChoiceContract {
 
-    MovingHost host;
     private TestServer other;
 
     @BeforeEach
-    void nameTheServer() {
-      host = closed(new MovingHost(server.port()));
+    void startAnotherServer() {
       other = closed(start());
     }
 
@@ -232,14 +229,9 @@ class HostNameIT {
       return connect(RedisContract.patient().connectTimeout(Duration.ofMinutes(10)).client(own));
     }
 
-    private LockClient connectByName() {
+    @Override
+    final LockClient connectByName() {
       return connect(host.client(""));
-    }
-
-    /** Closes the connections of the client, and waits until it has new ones. */
-    private void reconnect(LockClient client) {
-      command("CLIENT", "KILL", "TYPE", "normal");
-      inTime().until(() -> canAcquire(client));
     }
 
     @Test
@@ -254,13 +246,7 @@ class HostNameIT {
 
     @Test
     void oneWrongAnswer_duringAReconnect_keepsTheLease() {
-      LockClient client = connectByName();
-      Lease lease = acquire(client, NAME);
-
-      host.answerOnce(other.port());
-      reconnect(client);
-
-      assertThat(lease.release()).isEqualTo(ReleaseResult.RELEASED);
+      assertKeepsItsLeaseInAReconnect(() -> host.answerOnce(other.port()));
     }
 
     @Test
@@ -286,57 +272,6 @@ class HostNameIT {
       inTime().until(host.nextCheck());
 
       assertThat(log.soFar()).noneMatch(line -> line.contains(":" + second.port()));
-    }
-
-    @Test
-    void connect_whenTheFirstAddressRefuses_usesTheSecond() {
-      host.pointAt(FreePort.next(), server.port());
-
-      assertThat(acquire(connectByName(), NAME).isHeld()).isTrue();
-    }
-
-    @Test
-    void connect_whenTheFirstAddressIsSilent_usesTheSecond() {
-      other.stop();
-      closed(other::resume);
-      host.pointAt(other.port(), server.port());
-
-      assertThat(acquire(connectByName(), NAME).isHeld()).isTrue();
-    }
-
-    @Test
-    void firstAddressDies_leaseIsKeptThroughTheSecond() {
-      FaultyRedis first = link();
-      host.pointAt(first.port(), server.port());
-      LockClient client = connectByName();
-      Lease lease = acquire(client, NAME);
-
-      cutOff(first);
-
-      inTime().until(() -> canAcquire(client));
-      assertThat(lease.release()).isEqualTo(ReleaseResult.RELEASED);
-    }
-
-    @Test
-    void reconnect_whileLookupsFail_keepsTheLease() {
-      LockClient client = connectByName();
-      Lease lease = acquire(client, NAME);
-
-      host.pointAt();
-      reconnect(client);
-
-      assertThat(lease.release()).isEqualTo(ReleaseResult.RELEASED);
-    }
-
-    @Test
-    void reconnect_whileLookupsHang_keepsTheLease() {
-      LockClient client = connectByName();
-      Lease lease = acquire(client, NAME);
-
-      host.hang();
-      reconnect(client);
-
-      assertThat(lease.release()).isEqualTo(ReleaseResult.RELEASED);
     }
 
     @Test
