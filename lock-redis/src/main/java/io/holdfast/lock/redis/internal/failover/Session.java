@@ -77,7 +77,24 @@ public final class Session implements Reconnector.Connection {
     SAME,
     OTHER,
     /** The servers reveal too little, or are shards that may belong together. */
-    UNKNOWN
+    UNKNOWN;
+
+    /** Compares two run IDs. An empty one is not known. */
+    static Identity ofRunIds(String one, String other) {
+      if (one.isEmpty() || other.isEmpty()) {
+        return UNKNOWN;
+      }
+      return one.equals(other) ? SAME : OTHER;
+    }
+
+    /** Combines the results of two ways to compare the servers. */
+    static Identity combine(Identity one, Identity other, boolean mayBeShards) {
+      if (one == SAME || other == SAME) {
+        return SAME;
+      }
+      boolean differs = one == OTHER || other == OTHER;
+      return differs && !mayBeShards ? OTHER : UNKNOWN;
+    }
   }
 
   /**
@@ -155,23 +172,9 @@ public final class Session implements Reconnector.Connection {
                 .exceptionally(Failures.unlessTimeout(Identity.UNKNOWN));
     return check
         .runId()
-        .thenCombine(other.runId(), Session::compareRunIds)
-        .thenCombine(bySubscription, other::combine);
-  }
-
-  private static Identity compareRunIds(String one, String other) {
-    if (one.isEmpty() || other.isEmpty()) {
-      return Identity.UNKNOWN;
-    }
-    return one.equals(other) ? Identity.SAME : Identity.OTHER;
-  }
-
-  private Identity combine(Identity one, Identity other) {
-    if (one == Identity.SAME || other == Identity.SAME) {
-      return Identity.SAME;
-    }
-    boolean differs = one == Identity.OTHER || other == Identity.OTHER;
-    return differs && !splitsKeys ? Identity.OTHER : Identity.UNKNOWN;
+        .thenCombine(other.runId(), Identity::ofRunIds)
+        .thenCombine(
+            bySubscription, (one, second) -> Identity.combine(one, second, other.splitsKeys));
   }
 
   /**

@@ -187,7 +187,7 @@ public final class TopologyRefresher implements FailureListener {
    * Adds credentials and TLS settings from the current topology, because a node's reply contains
    * addresses only.
    */
-  private static List<RedisClusterNode> withUris(Partitions reported, Partitions current) {
+  static List<RedisClusterNode> withUris(Partitions reported, Partitions current) {
     List<RedisClusterNode> nodes = new ArrayList<>();
     for (RedisClusterNode node : reported) {
       if (!isUseful(node)) {
