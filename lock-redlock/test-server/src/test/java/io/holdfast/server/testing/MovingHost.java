@@ -74,7 +74,7 @@ public final class MovingHost implements AutoCloseable {
     return afterLookups(2); // A check is complete when the next one begins.
   }
 
-  /** Returns a condition: so many more lookups have begun. */
+  /** Returns a condition that is true once at least {@code count} new lookups have started. */
   public Callable<Boolean> afterLookups(int count) {
     int before = lookups.get();
     return () -> lookups.get() >= before + count;
