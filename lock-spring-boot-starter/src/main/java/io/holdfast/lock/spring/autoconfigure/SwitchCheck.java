@@ -2,7 +2,9 @@ package io.holdfast.lock.spring.autoconfigure;
 
 import io.holdfast.lock.spring.internal.settings.Switch;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.aot.AotDetector;
@@ -11,6 +13,7 @@ import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.support.BeanDefinitionBuilder;
 import org.springframework.beans.factory.support.BeanDefinitionRegistry;
+import org.springframework.context.EnvironmentAware;
 import org.springframework.context.annotation.ImportBeanDefinitionRegistrar;
 import org.springframework.core.env.Environment;
 import org.springframework.core.type.AnnotationMetadata;
@@ -20,9 +23,11 @@ import org.springframework.core.type.AnnotationMetadata;
  * no boolean, or differs from the value that the conditions have seen. With Spring's AOT
  * processing, the conditions run at build time.
  *
- * <p>Runs before beans are created, because a missing lock client may fail their creation.
+ * <p>Runs before beans are created, because a missing lock client may fail their creation. Looks up
+ * no bean: a lookup by type would create the application's factory beans before Spring can inject
+ * their fields.
  */
-final class SwitchCheck implements BeanFactoryPostProcessor {
+final class SwitchCheck implements BeanFactoryPostProcessor, EnvironmentAware {
 
   /** Stores the switches that are on in the bean definition, which AOT processing preserves. */
   static final class Registrar implements ImportBeanDefinitionRegistrar {
@@ -72,14 +77,20 @@ final class SwitchCheck implements BeanFactoryPostProcessor {
   private static final String BEAN_NAME = "holdfastSwitchCheck";
 
   private final List<Switch> inEffect;
+  private @Nullable Environment environment;
 
   SwitchCheck(List<Switch> inEffect) {
     this.inEffect = inEffect;
   }
 
   @Override
+  public void setEnvironment(Environment environment) {
+    this.environment = environment;
+  }
+
+  @Override
   public void postProcessBeanFactory(ConfigurableListableBeanFactory beans) {
-    Environment environment = beans.getBean(Environment.class);
+    Environment environment = Objects.requireNonNull(this.environment, "set by the container");
     for (Switch each : Switch.values()) {
       if ((each == Switch.LOCKS || inEffect.contains(Switch.LOCKS))
           && !isUnresolved(each, environment)) {

@@ -13,10 +13,14 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.beans.factory.FactoryBean;
+import org.springframework.beans.factory.InitializingBean;
+import org.springframework.beans.factory.annotation.Value;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.context.support.PropertySourcesPlaceholderConfigurer;
 import org.springframework.core.env.MapPropertySource;
 
 /** The boolean properties that decide which beans exist. */
@@ -54,6 +58,17 @@ class SwitchTest extends LockFixture {
     with(bare(), "enabled", value)
         .run(context -> assertThat(context).hasNotFailed().doesNotHaveBean(LockClient.class));
     assertThat(output).doesNotContain("SwitchCheck");
+  }
+
+  /** To find a bean by type, Spring creates such a factory, even before it can inject fields. */
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void factoryBean_whoseTypeIsUnknownAtFirst_getsItsValues(boolean isOn) {
+    with(application(), "enabled", isOn)
+        .withBean(PropertySourcesPlaceholderConfigurer.class)
+        .withUserConfiguration(Greeting.class)
+        .withPropertyValues("greeting=hello")
+        .run(context -> assertThat(context.getBean(StringBuilder.class)).hasToString("hello"));
   }
 
   /** An application's configuration may be conditional on this bean. */
@@ -138,5 +153,28 @@ class SwitchTest extends LockFixture {
         .run(context -> assertThat(context).hasNotFailed());
     assertThat(output)
         .contains("LockAnnotationAutoConfiguration is not active", "Worker] run without their");
+  }
+
+  static class Greeting implements FactoryBean<Object>, InitializingBean {
+
+    @Value("${greeting}")
+    String text;
+
+    private Object product;
+
+    @Override
+    public void afterPropertiesSet() {
+      product = new StringBuilder().append(text);
+    }
+
+    @Override
+    public Object getObject() {
+      return product;
+    }
+
+    @Override
+    public Class<?> getObjectType() {
+      return product == null ? null : product.getClass();
+    }
   }
 }
