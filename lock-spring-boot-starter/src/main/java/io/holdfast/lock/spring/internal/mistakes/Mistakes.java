@@ -8,6 +8,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
@@ -35,6 +36,9 @@ public final class Mistakes {
   private final List<String> accepted;
   private final Map<String, Finding> findings = new ConcurrentHashMap<>();
 
+  /** The class of a lambda expression identifies its check. */
+  private final Set<Class<?>> failedChecks = ConcurrentHashMap.newKeySet();
+
   /**
    * Creates the findings of an application.
    *
@@ -57,23 +61,35 @@ public final class Mistakes {
     return policy != MistakePolicy.OFF;
   }
 
-  /** Returns the result of a check. Empty if checks are off, or if it returns null or fails. */
+  /**
+   * Returns the result of a check. Empty if checks are off, or if the check returns null or fails.
+   * The first failure of each check is a warning, because silence would pass for approval.
+   */
   public <T> Optional<T> search(Callable<@Nullable T> check) {
+    return search(check, check.getClass());
+  }
+
+  private <T> Optional<T> search(Callable<@Nullable T> check, Class<?> identity) {
     try {
       return isEnabled() ? Optional.ofNullable(check.call()) : Optional.empty();
     } catch (Exception | LinkageError e) {
-      LOG.debug("A check for mistakes has failed", e);
+      if (failedChecks.add(identity)) {
+        LOG.warn("A check for mistakes has failed, so Holdfast may miss a mistake", e);
+      } else {
+        LOG.debug("A check for mistakes has failed again", e);
+      }
       return Optional.empty();
     }
   }
 
-  /** Runs a step of a check as {@link #search} does. */
+  /** Runs a step of a check as {@link #search(Callable)} does. */
   public void attempt(Step step) {
     search(
         () -> {
           step.run();
           return null;
-        });
+        },
+        step.getClass());
   }
 
   /**

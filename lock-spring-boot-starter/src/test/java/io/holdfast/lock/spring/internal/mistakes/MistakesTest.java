@@ -4,10 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 import io.holdfast.lock.spring.MistakePolicy;
+import java.sql.SQLException;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 
+@ExtendWith(OutputCaptureExtension.class)
 class MistakesTest {
 
   private final Mistakes warning = new Mistakes(MistakePolicy.WARN, List.of());
@@ -42,6 +47,25 @@ class MistakesTest {
   @Test
   void search_thatFails_findsNothing() {
     assertThat(warning.search(() -> Class.forName("Missing"))).isEmpty();
+  }
+
+  @Test
+  void checks_thatFailRepeatedly_eachWarnOnce(CapturedOutput output) {
+    for (int i = 0; i < 3; i++) {
+      warning.search(() -> Class.forName("FirstMissing"));
+      warning.search(() -> Class.forName("SecondMissing"));
+      warning.attempt(() -> fail(new SQLException("third check")));
+      warning.attempt(() -> fail(new SQLException("fourth check")));
+    }
+
+    assertThat(output.getAll().lines().filter(line -> line.contains("WARN")))
+        .hasSize(4)
+        .allMatch(line -> line.contains("A check for mistakes has failed"));
+    assertThat(output).contains("FirstMissing", "SecondMissing", "third check", "fourth check");
+  }
+
+  private static void fail(SQLException failure) throws SQLException {
+    throw failure;
   }
 
   @Test
