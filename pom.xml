@@ -220,6 +220,12 @@
         <version>${jspecify.version}</version>
       </dependency>
       <dependency>
+        <!-- MustBeClosed and GuardedBy, which Error Prone knows only by these names. Users need them neither to compile nor to run. -->
+        <groupId>com.google.errorprone</groupId>
+        <artifactId>error_prone_annotations</artifactId>
+        <version>${errorprone.version}</version>
+      </dependency>
+      <dependency>
         <groupId>org.slf4j</groupId>
         <artifactId>slf4j-api</artifactId>
         <version>${slf4j.version}</version>

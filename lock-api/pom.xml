@@ -35,10 +35,8 @@
       <artifactId>slf4j-api</artifactId>
     </dependency>
     <dependency>
-      <!-- MustBeClosed, which Error Prone knows only by this name. Users need it neither to compile nor to run. -->
       <groupId>com.google.errorprone</groupId>
       <artifactId>error_prone_annotations</artifactId>
-      <version>${errorprone.version}</version>
       <scope>provided</scope>
     </dependency>
     <dependency>

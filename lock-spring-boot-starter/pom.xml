@@ -61,6 +61,11 @@
       <artifactId>jspecify</artifactId>
     </dependency>
     <dependency>
+      <groupId>com.google.errorprone</groupId>
+      <artifactId>error_prone_annotations</artifactId>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
       <!-- Must be nearer than the version 1.7 of libraries such as HikariCP, with which Spring Boot cannot start. -->
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-api</artifactId>

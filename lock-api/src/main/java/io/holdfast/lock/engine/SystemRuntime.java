@@ -1,5 +1,6 @@
 package io.holdfast.lock.engine;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.holdfast.lock.engine.runtime.CallbackExecutor;
 import io.holdfast.lock.engine.runtime.ComparedRecords;
 import io.holdfast.lock.engine.runtime.TimerQueue;
@@ -132,8 +133,10 @@ public class SystemRuntime implements ClientRuntime {
     private final Thread thread;
     private volatile boolean stopped;
 
-    // Guarded by the monitor of this object.
+    @GuardedBy("this")
     private @Nullable Runnable task;
+
+    @GuardedBy("this")
     private long dueAt;
 
     private TimerThread(ThreadFactory threads) {

@@ -1,5 +1,6 @@
 package io.holdfast.lock.redlock;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -33,12 +34,18 @@ import java.util.Map;
  */
 final class Confirmations {
 
-  // Guarded by this. The last confirmation of each node that followed no gap.
+  /** The last confirmation of each node that followed no gap. */
+  @GuardedBy("this")
   private final Map<QuorumNode, Long> byNode = new HashMap<>();
+
+  @GuardedBy("this")
   private boolean hasMajority;
+
+  @GuardedBy("this")
   private long byMajority;
 
   /** A request for a shorter time may run after later ones, so only the shortest is assured. */
+  @GuardedBy("this")
   private Duration shortestLeaseTime;
 
   Confirmations(Duration leaseTime) {
@@ -76,6 +83,7 @@ final class Confirmations {
         || (hasNoGap(reply, driftFactor) && hasMajority && byMajority - reply.identifiedAt() >= 0);
   }
 
+  @GuardedBy("this")
   private boolean hasNoGap(QuorumNode.RenewalVotes reply, double driftFactor) {
     if (reply.state() != NodeStatus.State.QUARANTINED) {
       return reply.isVoting();

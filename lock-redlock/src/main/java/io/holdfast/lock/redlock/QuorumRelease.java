@@ -1,5 +1,6 @@
 package io.holdfast.lock.redlock;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.holdfast.lock.redlock.QuorumListener.ReleaseOutcome;
 import io.holdfast.lock.spi.BackendException;
 import io.holdfast.lock.spi.LeaseKey;
@@ -207,10 +208,17 @@ final class QuorumRelease {
     private final int skippedNodes;
     private final CompletableFuture<ReleaseReply> reply = new CompletableFuture<>();
     private final ReentrantLock lock = new ReentrantLock();
-    // Guarded by the lock.
+
+    @GuardedBy("lock")
     private final List<String> failures = new ArrayList<>();
+
+    @GuardedBy("lock")
     private int released;
+
+    @GuardedBy("lock")
     private int heldByOthers;
+
+    @GuardedBy("lock")
     private int gone;
 
     ReleaseTally(LeaseKey key, int skippedNodes) {
@@ -220,6 +228,7 @@ final class QuorumRelease {
     }
 
     @Override
+    @SuppressWarnings("GuardedBy") // count runs the change under the lock.
     public void onReply(QuorumNode node, Long result) {
       context.listener().released(result == 1 ? ReleaseOutcome.CONFIRMED : ReleaseOutcome.MISSING);
       count(
@@ -238,6 +247,7 @@ final class QuorumRelease {
     }
 
     @Override
+    @SuppressWarnings("GuardedBy") // count runs the change under the lock.
     public void onFailure(QuorumNode node, BackendException why) {
       context.listener().released(ReleaseOutcome.FAILED);
       count(() -> failures.add(node.address() + ": " + why.getMessage()));
@@ -273,6 +283,7 @@ final class QuorumRelease {
       }
     }
 
+    @GuardedBy("lock")
     private @Nullable ReleaseReply decide() {
       Quorum quorum = context.quorum();
       if (quorum.isReachedBy(released)) {
@@ -285,10 +296,12 @@ final class QuorumRelease {
       return null;
     }
 
+    @GuardedBy("lock")
     private boolean allCompleted() {
       return released + heldByOthers + gone + failures.size() == context.quorum().nodes();
     }
 
+    @GuardedBy("lock")
     private BackendException unconfirmed() {
       return BackendException.transientFailure(
           "only %s of %s nodes confirmed the release of lock '%s', %s are required: %s"

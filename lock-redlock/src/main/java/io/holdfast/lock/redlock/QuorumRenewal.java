@@ -1,5 +1,6 @@
 package io.holdfast.lock.redlock;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.holdfast.lock.spi.BackendException;
 import io.holdfast.lock.spi.Renewal;
 import io.holdfast.lock.spi.RenewalReply;
@@ -87,15 +88,33 @@ final class QuorumRenewal {
     private final long sentAt = context.time().nanoTime();
     private final CompletableFuture<List<RenewalReply>> replies = new CompletableFuture<>();
     private final ReentrantLock lock = new ReentrantLock();
-    // Guarded by the lock: the result for each lease, and the replies by kind.
+
+    // The result for each lease, and the replies by kind.
+    @GuardedBy("lock")
     private final @Nullable RenewalReply[] decided;
+
+    @GuardedBy("lock")
     private final int[] renewalsBefore;
+
+    @GuardedBy("lock")
     private final int[] renewed;
+
+    @GuardedBy("lock")
     private final int[] heldByOthers;
+
+    @GuardedBy("lock")
     private final int[] gone;
+
+    @GuardedBy("lock")
     private final List<List<QuorumNode>> lostOn = new ArrayList<>();
+
+    @GuardedBy("lock")
     private int nodesCompleted;
+
+    @GuardedBy("lock")
     private int nodesReplied;
+
+    @GuardedBy("lock")
     private int open;
 
     RenewalTally(List<NodeCommands.RenewalItem> due) {
@@ -165,7 +184,8 @@ final class QuorumRenewal {
         }
         nodesReplied += hasCounted ? 1 : 0;
         if (open == 0) {
-          consequences.add(() -> replies.complete(List.of(decidedAll())));
+          List<RenewalReply> all = List.of(decidedAll());
+          consequences.add(() -> replies.complete(all));
         }
       } finally {
         lock.unlock();
@@ -180,6 +200,7 @@ final class QuorumRenewal {
           : reply.isVoting();
     }
 
+    @GuardedBy("lock")
     private void count(int lease, QuorumNode.RenewalVotes reply, boolean counts) {
       NodeCommands.RenewalItem item = due.get(lease);
       QuorumNode node = reply.node();
@@ -204,6 +225,7 @@ final class QuorumRenewal {
       return lease.attempt().shortenings().mayUndo(node, sentAt, lease.leaseTime());
     }
 
+    @GuardedBy("lock")
     private void decide(int lease, List<Runnable> consequences) {
       Attempt attempt = due.get(lease).attempt();
       if (decided[lease] == null) {
@@ -233,12 +255,14 @@ final class QuorumRenewal {
      * renews a lease only while it is valid, and no other client can have the lock until then. So
      * the nodes that do not have the lease are free, or locked by an attempt that will fail.
      */
+    @GuardedBy("lock")
     private boolean canRecoverQuorum(int lease) {
       return decided[lease] == RenewalReply.FAILED
           && !context.quorum().isLostWithout(heldByOthers[lease] + gone[lease])
           && context.quorum().isReachedBy(renewed[lease] + gone[lease] + heldByOthers[lease]);
     }
 
+    @GuardedBy("lock")
     private @Nullable RenewalReply decide(int lease) {
       Quorum quorum = context.quorum();
       if (quorum.isReachedBy(renewed[lease])) {
@@ -254,6 +278,7 @@ final class QuorumRenewal {
       return nodesCompleted == quorum.nodes() ? RenewalReply.FAILED : null;
     }
 
+    @GuardedBy("lock")
     private RenewalReply[] decidedAll() {
       RenewalReply[] all = new RenewalReply[decided.length];
       for (int i = 0; i < all.length; i++) {

@@ -1,5 +1,6 @@
 package io.holdfast.lock.redlock;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.holdfast.lock.spi.GrantListener;
 import io.holdfast.lock.spi.LeaseKey;
 import io.holdfast.lock.spi.TimeSource;
@@ -62,9 +63,13 @@ final class QuorumWaiters {
 
     private final GrantListener listener;
     private final ReentrantLock lock = new ReentrantLock();
-    // Guarded by the lock: the nodes that have notified this waiter since its last request, and the
-    // timer started by the first of them.
+
+    /** The nodes that have notified this waiter since its last request. */
+    @GuardedBy("lock")
     private final BitSet nodes = new BitSet();
+
+    /** The timer that the first of those notifications has started. */
+    @GuardedBy("lock")
     private TimeSource.@Nullable Cancellable timer;
 
     Waiter(GrantListener listener) {

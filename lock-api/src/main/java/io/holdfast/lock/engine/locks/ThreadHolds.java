@@ -1,5 +1,6 @@
 package io.holdfast.lock.engine.locks;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.holdfast.lock.engine.locks.OwnableLock.Part;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -24,7 +25,8 @@ final class ThreadHolds {
   /** The oldest hold is first. No list is empty, or changes. */
   private final Map<String, List<Hold>> byName = new ConcurrentHashMap<>(2);
 
-  /** In the order in which they ended. Guarded by this object, as are changes of the map. */
+  /** In the order in which they ended. The same monitor guards changes of the map. */
+  @GuardedBy("this")
   private final Set<Hold> ended = new LinkedHashSet<>();
 
   /** Returns the holds that include a lock with this name, the oldest first. */

@@ -1,5 +1,6 @@
 package io.holdfast.lock.engine.runtime;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.holdfast.lock.spi.TimeSource;
 import java.time.Duration;
 import java.util.concurrent.Executor;
@@ -98,12 +99,22 @@ public final class RunningTime implements TimeSource {
     // Replaced under the monitor of the queue. Each request reads it.
     private volatile Count count = new Count(0, 0, UNLIMITED);
 
-    // Guarded by the monitor of the queue.
+    @GuardedBy("timeouts")
     private @Nullable Cancellable step;
+
+    @GuardedBy("timeouts")
     private Runnable round = () -> {};
+
+    @GuardedBy("timeouts")
     private long lateAfter;
+
+    @GuardedBy("timeouts")
     private boolean isCatchingUp;
+
+    @GuardedBy("timeouts")
     private boolean isSlowed;
+
+    @GuardedBy("timeouts")
     private boolean isStopped;
 
     @Override
@@ -120,6 +131,7 @@ public final class RunningTime implements TimeSource {
     }
 
     @Override
+    @GuardedBy("timeouts")
     public void set(long nanoTime, Runnable task) {
       round = task;
       if (isSlowed && step == null) {
@@ -130,10 +142,12 @@ public final class RunningTime implements TimeSource {
       }
     }
 
+    @GuardedBy("timeouts")
     private boolean isLate() {
       return time.nanoTime() - lateAfter > 0;
     }
 
+    @GuardedBy("timeouts")
     private void beginStep(long delayNanos, long countedNanos) {
       Cancellable next = time.schedule(Duration.ofNanos(delayNanos), endOfStep);
       cancelStep();
@@ -175,6 +189,7 @@ public final class RunningTime implements TimeSource {
       }
     }
 
+    @GuardedBy("timeouts")
     private void cancelStep() {
       if (step != null) {
         step.cancel();
@@ -183,6 +198,7 @@ public final class RunningTime implements TimeSource {
     }
 
     @Override
+    @GuardedBy("timeouts")
     public void stop() {
       isStopped = true;
       cancelStep();

@@ -1,5 +1,6 @@
 package io.holdfast.lock.engine.runtime;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.holdfast.lock.spi.TimeSource;
 import java.time.Duration;
 import java.util.Arrays;
@@ -58,11 +59,19 @@ public final class TimerQueue implements TimeSource {
   private final Timer recovery = newTimer(() -> runAll(afterFailure));
   private volatile boolean hasFailed;
 
-  // Guarded by the monitor of this object.
+  @GuardedBy("this")
   private final Heap ofWaiters = new Heap();
+
+  @GuardedBy("this")
   private final Heap ofOthers = new Heap();
+
+  @GuardedBy("this")
   private boolean isAlarmSet;
+
+  @GuardedBy("this")
   private long alarmAt;
+
+  @GuardedBy("this")
   private boolean closed;
 
   public TimerQueue(Alarm alarm) {
@@ -175,10 +184,12 @@ public final class TimerQueue implements TimeSource {
     alarm.stop();
   }
 
+  @GuardedBy("this")
   private Heap heapOf(Timer timer) {
     return timer.isOfWaiter() ? ofWaiters : ofOthers;
   }
 
+  @GuardedBy("this")
   private void wakeUpBy(long nanoTime) {
     if (!isAlarmSet || nanoTime - alarmAt < 0) {
       isAlarmSet = false; // In case it throws.
@@ -190,6 +201,7 @@ public final class TimerQueue implements TimeSource {
 
   // ---- firing
 
+  @SuppressWarnings("GuardedBy") // Only passes the heaps to takeDue, which takes the monitor.
   private void fireDue() {
     try {
       long now = nanoTime();

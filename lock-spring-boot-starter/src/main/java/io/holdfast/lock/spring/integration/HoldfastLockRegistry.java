@@ -48,7 +48,8 @@ public final class HoldfastLockRegistry implements ExpirableLockRegistry, Renewa
   private final RegistryHolds holds;
   private final String prefix;
   private final ReentrantLock guard = new ReentrantLock();
-  // Guarded by the lock above; the least recently obtained first.
+  // Guarded by the lock above; the least recently obtained first. A class of the API has no
+  // GuardedBy annotation, because javac would warn users who lack that library.
   private final Map<String, RegistryLock> locks = new LinkedHashMap<>(16, 0.75f, true);
 
   /**

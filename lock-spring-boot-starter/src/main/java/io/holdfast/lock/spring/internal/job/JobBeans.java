@@ -1,5 +1,6 @@
 package io.holdfast.lock.spring.internal.job;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.holdfast.lock.spring.internal.call.LockInterceptor;
 import io.holdfast.lock.spring.internal.method.LockAnnotations;
 import io.holdfast.lock.spring.internal.method.LockOperation;
@@ -27,7 +28,8 @@ public final class JobBeans {
   private final LockInterceptor interceptor;
   private final Consumer<LockOperation> requireClient;
 
-  /** The beans with jobs that are created at startup; null afterwards. Guarded by this. */
+  /** The beans with jobs that are created at startup; null afterwards. */
+  @GuardedBy("this")
   private @Nullable Map<String, Object> deferred = new LinkedHashMap<>();
 
   /**

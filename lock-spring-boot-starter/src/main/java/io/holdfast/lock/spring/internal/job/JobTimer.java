@@ -1,5 +1,6 @@
 package io.holdfast.lock.spring.internal.job;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.holdfast.lock.LockException;
 import io.holdfast.lock.LockTimeoutException;
 import io.holdfast.lock.LockUnavailableException;
@@ -56,9 +57,13 @@ final class JobTimer {
 
   private volatile @Nullable Future<?> regular;
 
-  // Guarded by this.
+  @GuardedBy("this")
   private @Nullable Step pending;
+
+  @GuardedBy("this")
   private @Nullable Retry retry;
+
+  @GuardedBy("this")
   private boolean isNextCallEarly;
 
   /** The attempts of a call since its first failure. Guarded by the timer. */

@@ -1,5 +1,6 @@
 package io.holdfast.lock.spring.internal.job;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.holdfast.lock.spring.internal.job.JobRecord.Run;
 import io.holdfast.lock.spring.internal.job.JobSchedule.Cron;
 import io.holdfast.lock.spring.internal.job.JobSchedule.Interval;
@@ -28,9 +29,13 @@ final class JobWarnings {
   private final String job;
   private final AtomicBoolean hasWarnedOfClock = new AtomicBoolean();
 
-  // Guarded by this.
+  @GuardedBy("this")
   private long warnedOf = JobRecord.NONE;
+
+  @GuardedBy("this")
   private long repeatAt = JobRecord.NONE;
+
+  @GuardedBy("this")
   private long quietUntil = JobRecord.NONE;
 
   JobWarnings(String job) {

@@ -1,5 +1,6 @@
 package io.holdfast.lock.spring.internal.job;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.holdfast.lock.spring.internal.call.CallLease;
 import io.holdfast.lock.spring.internal.call.Transactions;
 import java.util.ArrayList;
@@ -25,9 +26,11 @@ final class TimerCall {
   private final AtomicBoolean isRegular;
   private final AtomicBoolean hasArrived = new AtomicBoolean();
 
-  /** What to do if the task ends without arriving; null after its end. Guarded by this. */
+  /** What to do if the task ends without arriving; null after its end. */
+  @GuardedBy("this")
   private @Nullable List<Runnable> ifLost = new ArrayList<>();
 
+  @GuardedBy("this")
   private long endNanos;
 
   /** Used only by the thread that runs the task. */

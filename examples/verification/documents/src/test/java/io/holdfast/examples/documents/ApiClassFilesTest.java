@@ -1,0 +1,38 @@
+package io.holdfast.examples.documents;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.List;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Checks the class files that a user's compiler reads. */
+class ApiClassFilesTest {
+
+  /** With -Xlint, javac warns about an annotation with a value whose class it cannot find. */
+  @ParameterizedTest
+  @ValueSource(strings = {"lock-api", "lock-redis", "lock-redlock", "lock-spring-boot-starter"})
+  void classOfTheApi_hasNoGuardedByAnnotation(String module) {
+    List<String> types =
+        Repository.read(Repository.ROOT.resolve(module).resolve("signatures.txt"))
+            .lines()
+            .filter(line -> !line.startsWith("#"))
+            .map(line -> line.substring(0, line.indexOf(':')))
+            .distinct()
+            .toList();
+
+    assertThat(types)
+        .isNotEmpty()
+        .allSatisfy(type -> assertThat(hasGuardedBy(type)).as(type).isFalse());
+  }
+
+  private static boolean hasGuardedBy(String type) throws IOException {
+    String file = "/" + type.replace('.', '/') + ".class";
+    try (InputStream bytes = ApiClassFilesTest.class.getResourceAsStream(file)) {
+      return new String(bytes.readAllBytes(), ISO_8859_1).contains("concurrent/GuardedBy;");
+    }
+  }
+}
