@@ -92,9 +92,13 @@ record HazelcastCode(HazelcastInstance hazelcast, LockClient locks, FencedShop s
       if (!map.tryLock(name, 0, TimeUnit.SECONDS, time.toSeconds(), TimeUnit.SECONDS)) {
         return false;
       }
-      boolean isFirst = locks.lock(name).tryHoldFor(time);
-      if (!isFirst) {
-        map.unlock(name);
+      boolean isFirst = false;
+      try {
+        isFirst = locks.lock(name).tryHoldFor(time);
+      } finally {
+        if (!isFirst) {
+          map.unlock(name);
+        }
       }
       return isFirst;
     }

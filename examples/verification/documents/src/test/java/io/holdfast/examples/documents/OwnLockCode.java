@@ -96,9 +96,13 @@ record OwnLockCode(StringRedisTemplate redis, LockClient locks) {
       if (!redis.opsForValue().setIfAbsent(name, "1", time)) {
         return false;
       }
-      boolean isFirst = locks.lock(name).tryHoldFor(time);
-      if (!isFirst) {
-        redis.delete(name);
+      boolean isFirst = false;
+      try {
+        isFirst = locks.lock(name).tryHoldFor(time);
+      } finally {
+        if (!isFirst) {
+          redis.delete(name);
+        }
       }
       return isFirst;
     }

@@ -109,9 +109,13 @@ record RedissonCode(RedissonClient redisson, LockClient locks, Shop shop) {
       if (!old.tryLock(0, time.toMillis(), TimeUnit.MILLISECONDS)) {
         return false;
       }
-      boolean isFirst = locks.lock(name).tryHoldFor(time);
-      if (!isFirst) {
-        old.unlock();
+      boolean isFirst = false;
+      try {
+        isFirst = locks.lock(name).tryHoldFor(time);
+      } finally {
+        if (!isFirst) {
+          old.unlock();
+        }
       }
       return isFirst;
     }

@@ -1,6 +1,7 @@
 package io.holdfast.examples.documents;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.holdfast.lock.LockClient;
 import java.lang.annotation.Retention;
@@ -124,6 +125,16 @@ abstract class RolloutContract {
     locks().admin().forceRelease(name);
 
     assertThat(isFirst(Version.BOTH)).isTrue();
+  }
+
+  @Test
+  void call_whoseNewLockThrows_releasesTheOldLock() throws Exception {
+    Duration tooLong = Duration.ofDays(400);
+
+    assertThatThrownBy(() -> recipe().isFirstWithBothLocks(name, tooLong))
+        .isInstanceOf(IllegalArgumentException.class);
+
+    assertThat(isFirst(Version.OLD)).isTrue();
   }
 
   private void waits(Version version, Runnable work) {

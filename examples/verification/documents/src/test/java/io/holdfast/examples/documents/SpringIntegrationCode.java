@@ -74,9 +74,13 @@ record SpringIntegrationCode(LockRegistry<?> registry, LockClient locks, Shop sh
       if (!old.tryLock()) {
         return false;
       }
-      boolean isFirst = locks.lock(name).tryHoldFor(time);
-      if (!isFirst) {
-        old.unlock();
+      boolean isFirst = false;
+      try {
+        isFirst = locks.lock(name).tryHoldFor(time);
+      } finally {
+        if (!isFirst) {
+          old.unlock();
+        }
       }
       return isFirst;
     }
