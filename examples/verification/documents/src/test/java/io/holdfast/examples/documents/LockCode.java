@@ -95,10 +95,11 @@ final class LockCode {
       try (Lease lease = lock.readLock().acquire()) { // shared with other readers
         show(catalog);
       }
-      Lease writing = lock.writeLock().acquire(); // exclusive
-      update(catalog, writing.fencingToken());
-      try (Lease reading = lock.downgrade(writing)) { // no writer in between
-        publish(catalog);
+      try (Lease writing = lock.writeLock().acquire()) { // exclusive
+        update(catalog, writing.fencingToken());
+        try (Lease reading = lock.downgrade(writing)) { // no writer in between
+          publish(catalog);
+        }
       }
     }
 

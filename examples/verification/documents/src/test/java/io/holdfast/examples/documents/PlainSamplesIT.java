@@ -2,9 +2,11 @@ package io.holdfast.examples.documents;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.mockito.ArgumentMatchers.anyLong;
 import static org.mockito.ArgumentMatchers.eq;
 import static org.mockito.Mockito.CALLS_REAL_METHODS;
+import static org.mockito.Mockito.doThrow;
 import static org.mockito.Mockito.mock;
 import static org.mockito.Mockito.times;
 import static org.mockito.Mockito.verify;
@@ -71,6 +73,16 @@ class PlainSamplesIT {
     service.readWriteLock(locks, "catalog");
 
     verify(service).publish("catalog");
+  }
+
+  @Test
+  void readWriteLock_whoseUpdateFails_isReleased() throws Exception {
+    doThrow(new IllegalStateException()).when(service).update(eq("catalog"), anyLong());
+
+    assertThatThrownBy(() -> service.readWriteLock(locks, "catalog"))
+        .isInstanceOf(IllegalStateException.class);
+
+    assertThat(locks.readWriteLock("catalog").writeLock().tryAcquire()).isPresent();
   }
 
   @Test
