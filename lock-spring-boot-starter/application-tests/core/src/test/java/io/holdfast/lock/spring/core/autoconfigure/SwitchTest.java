@@ -8,6 +8,7 @@ import io.holdfast.lock.spring.autoconfigure.LockAutoConfiguration;
 import io.holdfast.lock.spring.core.Bare;
 import io.holdfast.lock.spring.core.LockFixture;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -68,7 +69,9 @@ class SwitchTest extends LockFixture {
         .withBean(PropertySourcesPlaceholderConfigurer.class)
         .withUserConfiguration(Greeting.class)
         .withPropertyValues("greeting=hello")
-        .run(context -> assertThat(context.getBean(StringBuilder.class)).hasToString("hello"));
+        .run(
+            context ->
+                assertThat(context.getBean(AtomicReference.class).toString()).isEqualTo("hello"));
   }
 
   /** An application's configuration may be conditional on this bean. */
@@ -164,7 +167,7 @@ class SwitchTest extends LockFixture {
 
     @Override
     public void afterPropertiesSet() {
-      product = new StringBuilder().append(text);
+      product = new AtomicReference<>(text);
     }
 
     @Override
