@@ -27,7 +27,7 @@
       AwaitReplicasTest, ClusterTest, ConnectionFactoryTest, LockClientSourceTest, SentinelTest, SslBundleTest,
       DistributedJobTest, JobRecognitionTest, JobSetupTest, JobTimingTest,
       LockedMethodTest, LocksEndpointTest, RestartTest, ShutdownTest,
-      CancelledTransactionTest, SelfCallTest, StartupMistakesTest, SwitchTest
+      CancelledTransactionTest, SelfCallTest, StartupMistakesTest, SwitchTest, UnchangedBeansTest
     </version-dependent.tests>
   </properties>
 

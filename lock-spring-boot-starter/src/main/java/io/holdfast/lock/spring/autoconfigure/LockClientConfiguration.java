@@ -4,6 +4,7 @@ import io.holdfast.lock.spring.MistakePolicy;
 import io.holdfast.lock.spring.internal.connection.JedisWarning;
 import io.holdfast.lock.spring.internal.mistakes.Mistakes;
 import io.holdfast.lock.spring.internal.settings.ConditionalOnSwitch;
+import io.holdfast.lock.spring.internal.settings.EarlyConfiguration;
 import io.holdfast.lock.spring.internal.settings.Switch;
 import io.lettuce.core.RedisCredentialsProvider;
 import java.util.List;
@@ -25,6 +26,7 @@ import org.springframework.core.env.Environment;
 /** The lock client, its properties and its checks. */
 @Configuration(proxyBeanMethods = false)
 @ConditionalOnSwitch(Switch.LOCKS)
+@Role(BeanDefinition.ROLE_INFRASTRUCTURE)
 @EnableConfigurationProperties(LockProperties.class)
 @ImportRuntimeHints(LockRuntimeHints.class)
 // The order matters: each of these applies only if the earlier ones have not created a client.
@@ -39,7 +41,7 @@ import org.springframework.core.env.Environment;
   ShutdownConfiguration.class
 })
 @SuppressWarnings("deprecation") // Lettuce 6 has only RedisCredentialsProvider.
-class LockClientConfiguration {
+class LockClientConfiguration extends EarlyConfiguration {
 
   @Bean
   @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
@@ -50,8 +52,8 @@ class LockClientConfiguration {
   /** Reads the environment, because post-processors need it before the properties bean exists. */
   @Bean
   @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
-  static Mistakes holdfastMistakes(Environment environment) {
-    Binder binder = Binder.get(environment);
+  Mistakes holdfastMistakes() {
+    Binder binder = Binder.get(context().getEnvironment());
     return new Mistakes(
         binder
             .bind("holdfast.lock.mistakes", MistakePolicy.class)
@@ -63,8 +65,8 @@ class LockClientConfiguration {
 
   @Bean
   @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
-  static ReleaseCheckProcessor holdfastReleaseCheck(Mistakes mistakes) {
-    return new ReleaseCheckProcessor(mistakes);
+  ReleaseCheckProcessor holdfastReleaseCheck() {
+    return new ReleaseCheckProcessor(bean(Mistakes.class));
   }
 
   @Bean

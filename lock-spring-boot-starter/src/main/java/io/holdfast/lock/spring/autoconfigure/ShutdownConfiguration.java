@@ -3,38 +3,35 @@ package io.holdfast.lock.spring.autoconfigure;
 import io.holdfast.lock.spring.internal.lifecycle.ClientDestruction;
 import io.holdfast.lock.spring.internal.lifecycle.LockShutdown;
 import io.holdfast.lock.spring.internal.lifecycle.RestartableLockClient;
+import io.holdfast.lock.spring.internal.settings.EarlyConfiguration;
 import org.springframework.beans.factory.config.BeanDefinition;
-import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.context.properties.bind.Binder;
-import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.SmartLifecycle;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Role;
-import org.springframework.core.env.Environment;
 
 /** Runs each step of the {@link LockShutdown} in its phase of the application's lifecycle. */
 @Configuration(proxyBeanMethods = false)
-class ShutdownConfiguration {
+@Role(BeanDefinition.ROLE_INFRASTRUCTURE)
+class ShutdownConfiguration extends EarlyConfiguration {
 
   /** After web servers and schedulers, and before the default phase of connection factories. */
   private static final int HOLDERS_PHASE = 1088;
 
   @Bean(LockShutdown.BEAN_NAME)
-  LockShutdown holdfastLockShutdown(
-      ConfigurableApplicationContext context, LockProperties properties) {
-    return new LockShutdown(context, properties.shutdown().waitForHolders());
+  LockShutdown holdfastLockShutdown(LockProperties properties) {
+    return new LockShutdown(context(), properties.shutdown().waitForHolders());
   }
 
   /** Reads the environment, because the start may fail before the properties bean exists. */
   @Bean
   @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
-  static ClientDestruction holdfastClientDestruction(
-      ConfigurableListableBeanFactory beans, Environment environment) {
+  ClientDestruction holdfastClientDestruction() {
     return new ClientDestruction(
-        beans,
+        context().getBeanFactory(),
         () ->
-            Binder.get(environment)
+            Binder.get(context().getEnvironment())
                 .bindOrCreate("holdfast.lock.shutdown", LockProperties.Shutdown.class)
                 .waitForHolders());
   }

@@ -7,6 +7,7 @@ import io.holdfast.lock.spring.autoconfigure.LockProperties;
 import io.holdfast.lock.spring.autoconfigure.LockSetupException;
 import io.holdfast.lock.spring.internal.call.FencedCalls;
 import io.holdfast.lock.spring.internal.settings.ConditionalOnSwitch;
+import io.holdfast.lock.spring.internal.settings.EarlyConfiguration;
 import io.holdfast.lock.spring.internal.settings.Switch;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.BeanDefinition;
@@ -19,7 +20,6 @@ import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.ImportRuntimeHints;
 import org.springframework.context.annotation.Role;
-import org.springframework.core.env.Environment;
 import org.springframework.util.function.SingletonSupplier;
 
 /**
@@ -170,33 +170,41 @@ public class FencingAutoConfiguration {
     return new FencedMethods(beans, locks);
   }
 
-  /** Reads the environment, because the bean of the properties must not be created so early. */
-  @Bean
-  @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
-  static Claims holdfastFencingClaims(
-      Environment environment, ObjectProvider<FencedCalls.TransactionalTests> tests) {
-    LockProperties.Fencing settings =
-        Binder.get(environment).bindOrCreate("holdfast.lock.fencing", LockProperties.Fencing.class);
-    SingletonSupplier<FencedCalls.TransactionalTests> test =
-        SingletonSupplier.of(() -> tests.getIfAvailable(() -> () -> false));
-    try {
-      return new Claims(settings.table(), settings.timeout(), () -> test.obtain().isActive());
-    } catch (IllegalArgumentException e) {
-      throw new LockSetupException(
-          "A property of holdfast.lock.fencing is invalid: %s.".formatted(e.getMessage()),
-          "Correct its value.",
-          e);
-    }
-  }
-
   /**
-   * Uses no bean of the application until the first data source exists: all pass this processor.
+   * The beans that Spring creates together with the post-processors. Not a component, because a
+   * scan would ignore the conditions of the outer class.
    */
-  @Bean
   @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
-  static FencedDataSourceProcessor holdfastFencedDataSourceProcessor(
-      ObjectProvider<FencedMethods> methods, Claims claims) {
-    return new FencedDataSourceProcessor(methods::getObject, claims);
+  static class FencingPostProcessors extends EarlyConfiguration {
+
+    /** Reads the environment, because the bean of the properties must not be created so early. */
+    @Bean
+    @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
+    Claims holdfastFencingClaims(ObjectProvider<FencedCalls.TransactionalTests> tests) {
+      LockProperties.Fencing settings =
+          Binder.get(context().getEnvironment())
+              .bindOrCreate("holdfast.lock.fencing", LockProperties.Fencing.class);
+      SingletonSupplier<FencedCalls.TransactionalTests> test =
+          SingletonSupplier.of(() -> tests.getIfAvailable(() -> () -> false));
+      try {
+        return new Claims(settings.table(), settings.timeout(), () -> test.obtain().isActive());
+      } catch (IllegalArgumentException e) {
+        throw new LockSetupException(
+            "A property of holdfast.lock.fencing is invalid: %s.".formatted(e.getMessage()),
+            "Correct its value.",
+            e);
+      }
+    }
+
+    /**
+     * Uses no bean of the application until the first data source exists: all pass this processor.
+     */
+    @Bean
+    @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
+    FencedDataSourceProcessor holdfastFencedDataSourceProcessor(
+        ObjectProvider<FencedMethods> methods) {
+      return new FencedDataSourceProcessor(methods::getObject, bean(Claims.class));
+    }
   }
 
   @Bean
