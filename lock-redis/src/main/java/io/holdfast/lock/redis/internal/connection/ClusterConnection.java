@@ -3,16 +3,13 @@ package io.holdfast.lock.redis.internal.connection;
 import io.holdfast.lock.redis.internal.script.ClockStepDetector;
 import io.holdfast.lock.redis.internal.script.ClusterSlots;
 import io.holdfast.lock.spi.BackendException;
-import io.lettuce.core.CommandListenerWriter;
 import io.lettuce.core.RedisChannelHandler;
-import io.lettuce.core.RedisChannelWriter;
 import io.lettuce.core.RedisURI;
 import io.lettuce.core.api.StatefulRedisConnection;
 import io.lettuce.core.api.push.PushMessage;
 import io.lettuce.core.cluster.api.StatefulRedisClusterConnection;
 import io.lettuce.core.cluster.models.partitions.RedisClusterNode;
-import io.lettuce.core.protocol.CommandExpiryWriter;
-import io.lettuce.core.protocol.DefaultEndpoint;
+import io.netty.channel.Channel;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.util.ArrayList;
@@ -26,16 +23,12 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A connection to a cluster, behind which Lettuce has one to each master. They change with the
  * topology.
  */
 public final class ClusterConnection extends CommandConnection {
-
-  private static final Logger LOG = LoggerFactory.getLogger(ClusterConnection.class);
 
   private final StatefulRedisClusterConnection<String, String> connection;
   private final ClockStepDetector clockWithoutMaster;
@@ -170,20 +163,10 @@ public final class ClusterConnection extends CommandConnection {
     super.use(master);
   }
 
-  /** Closes the socket of a connection, which Lettuce then opens again. */
+  /** Resets the socket of a connection, which Lettuce then opens again. */
   private void reconnect(StatefulRedisConnection<String, String> master) {
-    RedisChannelWriter writer = ((RedisChannelHandler<?, ?>) master).getChannelWriter();
-    writer = writer instanceof CommandListenerWriter outer ? outer.getDelegate() : writer;
-    writer = writer instanceof CommandExpiryWriter outer ? outer.getDelegate() : writer;
-    if (writer instanceof DefaultEndpoint endpoint) {
-      endpoint.disconnect();
-    } else {
-      LOG.warn(
-          "The connection to {} does not reply, and Holdfast cannot replace it with this version of"
-              + " Lettuce, which writes through {}. Upgrade Holdfast, or use an earlier Lettuce",
-          addresses.getOrDefault(master, address()),
-          writer.getClass().getName());
-    }
+    var unused =
+        Sockets.abandon(master, addresses.getOrDefault(master, address())).map(Channel::close);
   }
 
   @Override

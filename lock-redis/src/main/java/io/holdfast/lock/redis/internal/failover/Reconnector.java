@@ -34,6 +34,9 @@ public final class Reconnector<C extends Reconnector.Connection> {
 
     /** Closes the connection without blocking. Pending requests fail immediately. */
     CompletionStage<Void> end();
+
+    /** Called before {@link #end} if the connection is replaced, and must deliver nothing later. */
+    default void abandon() {}
   }
 
   /** Adds connections to a search. */
@@ -174,7 +177,7 @@ public final class Reconnector<C extends Reconnector.Connection> {
       }
     }
     if (retired != null) {
-      retired.end();
+      retired.abandon();
     }
     if (begun != null) {
       begun.attempt();
@@ -209,7 +212,7 @@ public final class Reconnector<C extends Reconnector.Connection> {
       C last = isLate ? opened : before;
       retired = last == null ? null : new Retired(last);
     }
-    CompletionStage<Void> ended = retired == null ? DONE : retired.end();
+    CompletionStage<Void> ended = retired == null ? DONE : retired.abandon();
     if (!isLate) {
       owner.opened(opened);
     }
@@ -255,6 +258,12 @@ public final class Reconnector<C extends Reconnector.Connection> {
 
     Retired(C connection) {
       this.connection = connection;
+    }
+
+    CompletionStage<Void> abandon() {
+      // In a stage, so that the connection is closed even if this step throws.
+      CompletableFuture.completedStage(connection).thenAccept(Connection::abandon);
+      return end();
     }
 
     CompletionStage<Void> end() {

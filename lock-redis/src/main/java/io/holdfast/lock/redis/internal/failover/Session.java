@@ -293,6 +293,11 @@ public final class Session implements Reconnector.Connection {
   }
 
   @Override
+  public void abandon() {
+    server.abandon();
+  }
+
+  @Override
   public CompletionStage<Void> end() {
     master.updateServer(); // This session is no longer in use.
     CompletionStage<Void> first = server.closeAsync();

@@ -36,7 +36,8 @@
  * would not know what the old one still grants. The other two stay in use until there is a better
  * one, so leases are still renewed: a slow server is usually still the master. Without a session,
  * requests fail immediately and without an effect. None is queued or sent twice; the engine repeats
- * them with the same token.
+ * them with the same token. The socket of a replaced session is reset, so that the kernel does not
+ * deliver its requests after those of the next session.
  *
  * <p>A search is a series of attempts with a growing backoff. They overlap, because one that hangs
  * on a vanished host must not delay the next. The first that completes all these steps wins:
