@@ -7,6 +7,7 @@ import io.holdfast.lock.spring.internal.method.LifecycleCallbacks;
 import io.holdfast.lock.spring.internal.method.LockAnnotations;
 import io.holdfast.lock.spring.internal.method.LockOperation;
 import io.holdfast.lock.spring.internal.method.LockedMethod;
+import io.holdfast.lock.spring.internal.mistakes.CacheCheck;
 import io.holdfast.lock.spring.internal.mistakes.StartupChecks;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
@@ -23,6 +24,7 @@ import org.slf4j.LoggerFactory;
 import org.springframework.aop.framework.Advised;
 import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.aop.support.AopUtils;
+import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.BeanFactoryUtils;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.config.BeanPostProcessor;
@@ -52,6 +54,7 @@ public final class LockVerification
   private final ConfigurableListableBeanFactory beans;
   private final LockAdvisor advisor;
   private final JobBeans jobs;
+  private final CacheCheck caches = new CacheCheck();
 
   /** The classes of beans with locked methods, and the proxies that were created for them. */
   private final Map<String, Class<?>> types = new ConcurrentHashMap<>();
@@ -106,6 +109,7 @@ public final class LockVerification
       }
     }
     jobs.add(name, bean);
+    caches.add(name, bean);
     return bean;
   }
 
@@ -134,14 +138,27 @@ public final class LockVerification
         operationsByBean,
         name -> !AopUtils.isJdkDynamicProxy(proxies.get(name)),
         advisor.mistakes());
-    GuardedManagers.addExisting(beans);
+    addExisting(beans);
     verified = true;
     types.clear();
     proxies.clear();
     if (!operations.isEmpty()) {
       warnOfOpenInView();
+      caches.start(advisor.mistakes());
     }
     jobs.declareAll(operationsByBean);
+  }
+
+  /** Visits the singletons of a context and its parents, which no post-processor may have seen. */
+  private void addExisting(@Nullable BeanFactory factory) {
+    if (factory instanceof ConfigurableListableBeanFactory context) {
+      for (String name : context.getSingletonNames()) {
+        Object bean = context.getSingleton(name);
+        GuardedManagers.add(bean);
+        caches.add(name, bean);
+      }
+      addExisting(context.getParentBeanFactory());
+    }
   }
 
   /** Returns the number of locked methods. Known once all singletons have been created. */

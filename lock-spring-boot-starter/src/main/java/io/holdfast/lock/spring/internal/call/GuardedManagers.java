@@ -2,8 +2,6 @@ package io.holdfast.lock.spring.internal.call;
 
 import io.holdfast.lock.spring.internal.method.DeclaredTransaction;
 import org.jspecify.annotations.Nullable;
-import org.springframework.beans.factory.BeanFactory;
-import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 
 /**
  * Finds the transaction managers of an application, and adds the {@link CommitGuard} to them. Does
@@ -28,16 +26,6 @@ public final class GuardedManagers {
   public static void addFieldsOf(Object bean) {
     if (DeclaredTransaction.IS_SUPPORTED) {
       CommitGuard.addFieldsOf(bean);
-    }
-  }
-
-  /** Guards the singletons of a context and its parents, which no post-processor may have seen. */
-  public static void addExisting(@Nullable BeanFactory factory) {
-    if (factory instanceof ConfigurableListableBeanFactory context) {
-      for (String name : context.getSingletonNames()) {
-        add(context.getSingleton(name));
-      }
-      addExisting(context.getParentBeanFactory());
     }
   }
 }

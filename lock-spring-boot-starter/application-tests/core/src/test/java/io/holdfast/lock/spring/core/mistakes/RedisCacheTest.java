@@ -1,0 +1,166 @@
+package io.holdfast.lock.spring.core.mistakes;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.holdfast.lock.spring.DistributedLock;
+import io.holdfast.lock.spring.core.LockFixture;
+import java.util.List;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.springframework.aop.framework.ProxyFactory;
+import org.springframework.beans.factory.FactoryBean;
+import org.springframework.boot.SpringBootVersion;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.cache.CacheManager;
+import org.springframework.cache.concurrent.ConcurrentMapCacheManager;
+import org.springframework.cache.support.CompositeCacheManager;
+import org.springframework.cache.transaction.TransactionAwareCacheManagerProxy;
+import org.springframework.data.redis.cache.RedisCacheManager;
+import org.springframework.data.redis.connection.RedisStandaloneConfiguration;
+import org.springframework.data.redis.connection.jedis.JedisConnectionFactory;
+import org.springframework.data.redis.connection.lettuce.LettuceConnectionFactory;
+import org.springframework.util.StringUtils;
+
+/**
+ * The Redis cache writes in the background with Spring Boot 4, and immediately with Spring Boot 3.
+ * No connection factory of these tests is started, so a check that used a cache would fail.
+ */
+@ExtendWith(OutputCaptureExtension.class)
+class RedisCacheTest extends LockFixture {
+
+  private static final String WARNING = "sends puts and evictions in the background";
+  private static final int EXPECTED = SpringBootVersion.getVersion().startsWith("3.") ? 0 : 1;
+
+  static class Service {
+    @DistributedLock("a")
+    public void update() {}
+  }
+
+  static class ManagerFactory implements FactoryBean<CacheManager> {
+    @Override
+    public CacheManager getObject() {
+      return redisCache();
+    }
+
+    @Override
+    public Class<?> getObjectType() {
+      return CacheManager.class;
+    }
+  }
+
+  record CacheUser(CacheManager manager) {}
+
+  private final ApplicationContextRunner locked =
+      application().withBean(Service.class).withPropertyValues("holdfast.lock.mistakes=fail");
+
+  private static CacheManager redisCache() {
+    return RedisCacheManager.create(new LettuceConnectionFactory("127.0.0.1", redis().port()));
+  }
+
+  private static int warnings(CapturedOutput log) {
+    return StringUtils.countOccurrencesOf(log.getAll(), WARNING);
+  }
+
+  private static void start(ApplicationContextRunner application) {
+    application.run(context -> assertThat(context).hasNotFailed());
+  }
+
+  static Stream<Supplier<CacheManager>> managers() {
+    return Stream.of(
+        RedisCacheTest::redisCache,
+        () -> new CompositeCacheManager(new ConcurrentMapCacheManager(), redisCache()),
+        () -> new TransactionAwareCacheManagerProxy(redisCache()),
+        () -> (CacheManager) new ProxyFactory(redisCache()).getProxy());
+  }
+
+  @ParameterizedTest
+  @MethodSource("managers")
+  void redisCache_causesAWarningAndNoFailure(Supplier<CacheManager> manager, CapturedOutput log) {
+    start(locked.withBean(CacheManager.class, manager));
+
+    assertThat(warnings(log)).isEqualTo(EXPECTED);
+  }
+
+  @Test
+  void twoManagers_causeOneWarning(CapturedOutput log) {
+    start(
+        locked
+            .withBean("first", CacheManager.class, RedisCacheTest::redisCache)
+            .withBean("second", CacheManager.class, RedisCacheTest::redisCache));
+
+    assertThat(warnings(log)).isEqualTo(EXPECTED);
+  }
+
+  @Test
+  void managerOfAFactoryBean_causesAWarning(CapturedOutput log) {
+    start(locked.withBean(ManagerFactory.class).withBean(CacheUser.class));
+
+    assertThat(warnings(log)).isEqualTo(EXPECTED);
+  }
+
+  @Test
+  void managerOfAParentContext_causesAWarning(CapturedOutput log) {
+    new ApplicationContextRunner()
+        .withBean(CacheManager.class, RedisCacheTest::redisCache)
+        .run(parent -> start(locked.withParent(parent)));
+
+    assertThat(warnings(log)).isEqualTo(EXPECTED);
+  }
+
+  @Test
+  void lazyManager_isCheckedWhenTheApplicationCreatesIt(CapturedOutput log) {
+    locked
+        .withBean(
+            "lazy", CacheManager.class, RedisCacheTest::redisCache, bean -> bean.setLazyInit(true))
+        .run(
+            context -> {
+              assertThat(context.getBeanFactory().containsSingleton("lazy")).isFalse();
+              assertThat(context.getBean(CacheManager.class).getCacheNames()).isEmpty();
+            });
+
+    assertThat(warnings(log)).isEqualTo(EXPECTED);
+  }
+
+  @Test
+  void cachesThatWriteImmediately_causeNoWarning(CapturedOutput log) {
+    CompositeCacheManager circular = new CompositeCacheManager();
+    circular.setCacheManagers(List.of(new ConcurrentMapCacheManager(), circular));
+
+    start(
+        locked
+            .withBean("local", CacheManager.class, () -> circular)
+            .withBean(
+                "jedis",
+                CacheManager.class,
+                () ->
+                    RedisCacheManager.create(
+                        new JedisConnectionFactory(
+                            new RedisStandaloneConfiguration("127.0.0.1", redis().port())))));
+
+    assertThat(log).doesNotContain(WARNING, "Mistakes");
+  }
+
+  @Test
+  void applicationWithoutLockedMethods_getsNoWarning(CapturedOutput log) {
+    start(application().withBean(CacheManager.class, RedisCacheTest::redisCache));
+
+    assertThat(warnings(log)).isZero();
+  }
+
+  @Test
+  void acceptedFinding_causesNoWarning(CapturedOutput log) {
+    start(
+        locked
+            .withBean(CacheManager.class, RedisCacheTest::redisCache)
+            .withPropertyValues(
+                "holdfast.lock.accepted-mistakes=background-cache-writes:RedisCacheManager"));
+
+    assertThat(warnings(log)).isZero();
+  }
+}
