@@ -11,6 +11,7 @@ import io.holdfast.lock.spring.internal.method.LockAnnotations;
 import io.holdfast.lock.spring.internal.method.LockOperation;
 import io.holdfast.lock.spring.internal.method.LockOperationSource;
 import io.holdfast.lock.spring.internal.mistakes.Mistakes;
+import io.holdfast.lock.spring.internal.mistakes.UnlockedWork;
 import java.io.Serial;
 import java.lang.reflect.Method;
 import java.util.List;
@@ -52,16 +53,18 @@ public final class LockAdvisor extends AbstractPointcutAdvisor {
    * @param calls the registry of active calls
    */
   public LockAdvisor(ConfigurableBeanFactory beans, LockSettings settings, ActiveCalls calls) {
+    this.mistakes = SingletonSupplier.of(() -> Mistakes.of(beans));
     this.operations =
         new LockOperationSource(
-            new LockAnnotationParser(beans, settings), LockDeclarationException::new);
+            new LockAnnotationParser(beans, settings),
+            LockDeclarationException::new,
+            key -> UnlockedWork.warnOf(key, mistakes()));
     this.pointcut = new LockPointcut(operations);
     CallLocker locker =
         new CallLocker(
             settings::client, calls.registry(), new TransactionPolicy(settings::insideTransaction));
     FencedCalls fenced =
         new FencedCalls(() -> beans.getBeanProvider(FencedCalls.Databases.class).getIfAvailable());
-    this.mistakes = SingletonSupplier.of(() -> Mistakes.of(beans));
     this.advice =
         new LockInterceptor(
             operations, locker, fenced, mistakes::obtain, LockInterruptedException::new);

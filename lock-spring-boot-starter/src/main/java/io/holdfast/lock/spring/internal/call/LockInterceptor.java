@@ -10,6 +10,7 @@ import io.holdfast.lock.spring.internal.method.LockOperationSource;
 import io.holdfast.lock.spring.internal.method.LockedMethod;
 import io.holdfast.lock.spring.internal.mistakes.Mistakes;
 import io.holdfast.lock.spring.internal.mistakes.SnapshotCheck;
+import io.holdfast.lock.spring.internal.mistakes.UnlockedWork;
 import java.lang.reflect.Array;
 import java.lang.reflect.Method;
 import java.util.List;
@@ -102,7 +103,10 @@ public final class LockInterceptor implements MethodInterceptor {
         WebRequestLease.closeWithRequest(lease, operation.method());
         isClosedLater = true;
       } else {
-        requireFinished(result, operation.method());
+        if (result != null) {
+          UnlockedWork.checkBeanMethod(operation.method(), result.getClass(), mistakes);
+          requireFinished(result, operation.method());
+        }
         requireNoLoss(lease);
       }
       return result;
@@ -153,8 +157,8 @@ public final class LockInterceptor implements MethodInterceptor {
   }
 
   /** The declared type of a generic method does not say what it returns. */
-  private void requireFinished(@Nullable Object result, LockedMethod method) {
-    if (result == null || method.returnType() != Object.class) {
+  private void requireFinished(Object result, LockedMethod method) {
+    if (method.returnType() != Object.class) {
       return;
     }
     Class<?> unsupported = DeferredWork.unsupported(result.getClass());

@@ -51,9 +51,13 @@ public final class DeferredWork {
   private static final List<Class<?>> OF_KOTLIN =
       present("kotlin.sequences.Sequence", "kotlin.jvm.functions.Function0");
 
+  /** The result of a gRPC method with a stream of requests, which gRPC calls for each request. */
+  static final String GRPC_OBSERVER = "io.grpc.stub.StreamObserver";
+
   /** The asynchronous results of other libraries, whose end Holdfast does not await. */
   private static final List<Class<?>> UNSUPPORTED =
       present(
+          GRPC_OBSERVER,
           "scala.concurrent.Future",
           "kotlinx.coroutines.Job",
           "kotlinx.coroutines.channels.ReceiveChannel",
@@ -74,7 +78,7 @@ public final class DeferredWork {
 
   private DeferredWork() {}
 
-  private static List<Class<?>> present(String... names) {
+  static List<Class<?>> present(String... names) {
     ClassLoader loader = DeferredWork.class.getClassLoader();
     return Stream.of(names)
         .filter(name -> ClassUtils.isPresent(name, loader))
@@ -82,7 +86,7 @@ public final class DeferredWork {
         .toList();
   }
 
-  private static boolean isOneOf(List<Class<?>> types, Class<?> type) {
+  static boolean isOneOf(List<Class<?>> types, Class<?> type) {
     return types.stream().anyMatch(each -> each.isAssignableFrom(type));
   }
 

@@ -126,6 +126,9 @@ sealed interface KeyPart {
       @Nullable Object value, KeyPart part, KeyEvaluationContext context) {
     Object content = contentOf(value);
     if (!(content instanceof Collection<?> several)) {
+      if (content instanceof Iterable<?> items) {
+        BatchKey.check(items, part, context.method());
+      }
       return List.of(text(content, part, context));
     }
     List<String> texts = new ArrayList<>(several.size());

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.core.BridgeMethodResolver;
@@ -21,13 +22,17 @@ public final class LockOperationSource {
 
   private final LockAnnotationParser parser;
   private final LockedMethod.ExceptionFactory exceptions;
+  private final Consumer<BatchKey> batchKeys;
   private final ConcurrentHashMap<MethodClassKey, Optional<LockOperation>> operations =
       new ConcurrentHashMap<>();
 
   public LockOperationSource(
-      LockAnnotationParser parser, LockedMethod.ExceptionFactory exceptions) {
+      LockAnnotationParser parser,
+      LockedMethod.ExceptionFactory exceptions,
+      Consumer<BatchKey> batchKeys) {
     this.parser = parser;
     this.exceptions = exceptions;
+    this.batchKeys = batchKeys;
   }
 
   /**
@@ -61,7 +66,7 @@ public final class LockOperationSource {
     List<DistributedLock> declared = LockAnnotations.of(specific, method, userType);
     return declared.isEmpty()
         ? null
-        : parser.parse(new LockedMethod(userType, specific, exceptions), declared);
+        : parser.parse(new LockedMethod(userType, specific, exceptions, batchKeys), declared);
   }
 
   /**

@@ -6,6 +6,7 @@ import io.holdfast.lock.spring.LockDeclarationException;
 import java.lang.reflect.Method;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -23,8 +24,10 @@ import org.springframework.util.ClassUtils;
  * @param type the bean's class
  * @param method the most specific method, not a bridge method
  * @param exceptions creates the exceptions for its problems
+ * @param batchKeys receives each value of a key that names one lock for a whole batch
  */
-public record LockedMethod(Class<?> type, Method method, ExceptionFactory exceptions) {
+public record LockedMethod(
+    Class<?> type, Method method, ExceptionFactory exceptions, Consumer<BatchKey> batchKeys) {
 
   /** The constructor of {@link LockDeclarationException}, which is not public. */
   @FunctionalInterface
@@ -77,11 +80,14 @@ public record LockedMethod(Class<?> type, Method method, ExceptionFactory except
   /** Logs that the lock is not held for the work that the method returns. */
   public void warnOfUnsupportedResult(Class<?> work) {
     LOG.warn(
-        "@{} on {}: it returns {}, whose work can go on after the lock has been released. Wait for"
-            + " the work in the method, or convert the result to a CompletionStage, Mono or Flux",
+        "@{} on {}: it returns {}, whose work can go on after the lock has been released. {}",
         (isJob() ? DistributedJob.class : DistributedLock.class).getSimpleName(),
         this,
-        work.getName());
+        work.getName(),
+        work.getName().equals(DeferredWork.GRPC_OBSERVER)
+            ? "Move the annotation to another bean, and call that bean from the observer"
+            : "Wait for the work in the method, or convert the result to a CompletionStage, Mono or"
+                + " Flux");
   }
 
   /** Returns whether a class file contains the parameter names. */

@@ -37,6 +37,9 @@ public final class StartupChecks {
                 .ifPresent(calls -> calls.forEach(call -> found.add(finding(call))));
           }
         });
+    for (LockOperation each : all) {
+      UnlockedWork.checkBeanMethod(each.method(), each.method().returnType(), () -> mistakes);
+    }
     mistakes.search(() -> NameConflicts.find(all)).ifPresent(found::addAll);
     mistakes.report(found);
   }

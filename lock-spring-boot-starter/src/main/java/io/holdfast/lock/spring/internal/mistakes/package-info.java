@@ -5,6 +5,8 @@
  * <ul>
  *   <li>At startup, {@code StartupChecks} looks for calls on {@code this}, and {@code
  *       NameConflicts} compares their annotations.
+ *   <li>{@code UnlockedWork} checks the results of {@code @Bean} methods and the values of keys,
+ *       and {@code CacheCheck} the cache managers. Their findings only warn.
  *   <li>Within a transaction, {@code SnapshotCheck} sees each annotated call, and {@code
  *       ReleaseCheck} each release in code. {@code PendingFindings} keeps their findings until the
  *       commit. These classes are loaded only if the application has spring-tx.

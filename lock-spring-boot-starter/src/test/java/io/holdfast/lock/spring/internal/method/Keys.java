@@ -15,7 +15,8 @@ final class Keys {
           ClassUtils.getMethod(Object.class, "equals", Object.class),
           (annotation, place, problem, action) -> {
             throw new AssertionError(problem);
-          });
+          },
+          key -> {});
 
   private Keys() {}
 

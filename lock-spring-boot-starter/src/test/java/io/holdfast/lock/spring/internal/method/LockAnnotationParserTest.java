@@ -69,7 +69,8 @@ class LockAnnotationParserTest {
             new LockAnnotationParser(beans, new Defaults()),
             (annotation, place, problem, action) -> {
               throw new AssertionError(problem);
-            })
+            },
+            key -> {})
         .operationFor(ClassUtils.getMethod(Service.class, method), Service.class)
         .options();
   }

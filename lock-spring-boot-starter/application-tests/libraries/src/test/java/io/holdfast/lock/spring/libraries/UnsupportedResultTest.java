@@ -2,6 +2,7 @@ package io.holdfast.lock.spring.libraries;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.grpc.stub.StreamObserver;
 import io.holdfast.lock.spring.DistributedLock;
 import io.holdfast.lock.spring.core.LockFixture;
 import java.util.List;
@@ -45,6 +46,11 @@ class UnsupportedResultTest extends LockFixture {
     public Job launched() {
       throw new UnsupportedOperationException();
     }
+
+    @DistributedLock("a")
+    public StreamObserver<String> upload(StreamObserver<String> responses) {
+      return responses;
+    }
   }
 
   /** Its declared types cause no warning. */
@@ -54,6 +60,9 @@ class UnsupportedResultTest extends LockFixture {
     public Deferred<String> deferred() {
       throw new UnsupportedOperationException();
     }
+
+    @DistributedLock("a")
+    public void unary(String request, StreamObserver<String> responses) {}
 
     @DistributedLock("a")
     public <T> T generic(T result) {
@@ -73,6 +82,20 @@ class UnsupportedResultTest extends LockFixture {
     application().withBean(Unfinished.class).run(context -> assertThat(context).hasNotFailed());
 
     assertThat(log.getAll()).containsOnlyOnce("Unfinished." + problem + ", " + WARNING);
+  }
+
+  @Test
+  void observerOfGrpc_causesAWarningWithItsOwnFix(CapturedOutput log) {
+    application()
+        .withBean(Unfinished.class)
+        .withPropertyValues("holdfast.lock.mistakes=fail")
+        .run(context -> assertThat(context).hasNotFailed());
+
+    assertThat(log.getAll())
+        .containsOnlyOnce(
+            "Unfinished.upload: it returns io.grpc.stub.StreamObserver, "
+                + WARNING
+                + ". Move the annotation to another bean");
   }
 
   @Test

@@ -1,0 +1,57 @@
+package io.holdfast.lock.spring.internal.mistakes;
+
+import io.holdfast.lock.spring.internal.method.BatchKey;
+import io.holdfast.lock.spring.internal.method.LockedMethod;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.springframework.boot.ApplicationRunner;
+import org.springframework.boot.CommandLineRunner;
+import org.springframework.context.annotation.Bean;
+import org.springframework.core.annotation.AnnotatedElementUtils;
+
+/** Warns of annotations that take a lock, but do not protect the work that they are meant for. */
+public final class UnlockedWork {
+
+  /** Not every functional interface, because many classes implement one, even {@code Instant}. */
+  private static final List<Class<?>> CALLBACKS =
+      List.of(ApplicationRunner.class, CommandLineRunner.class, Consumer.class, Function.class);
+
+  private UnlockedWork() {}
+
+  /**
+   * Warns if a locked {@code @Bean} method returns code that runs later.
+   *
+   * @param result the declared return type, or the class of an object that the method has returned
+   */
+  public static void checkBeanMethod(
+      LockedMethod locked, Class<?> result, Supplier<Mistakes> mistakes) {
+    if (isCallback(result) && AnnotatedElementUtils.hasAnnotation(locked.method(), Bean.class)) {
+      String problem =
+          "%s is a @Bean method, so it holds its lock only while it creates the bean. The lambda or callback that it returns runs without the lock"
+              .formatted(locked);
+      String fix =
+          "Move the work and the annotation to another bean, and call it from the callback";
+      mistakes.get().warn(new Finding("locked-bean-method", locked.toString(), problem, fix));
+    }
+  }
+
+  /** The class of a lambda is synthetic. */
+  private static boolean isCallback(Class<?> type) {
+    return type.isSynthetic()
+        || (type.getSuperclass() == Object.class && type.isAnonymousClass())
+        || type.isAnnotationPresent(FunctionalInterface.class)
+        || CALLBACKS.stream().anyMatch(callback -> callback.isAssignableFrom(type));
+  }
+
+  /** Warns of a key that names one lock for a whole batch. */
+  public static void warnOf(BatchKey key, Mistakes mistakes) {
+    String items = key.part().substring(0, key.part().length() - 1) + "." + key.property();
+    String problem =
+        "%s of the lock key of %s is a %s, whose whole text names one lock, so calls that share an item do not exclude each other"
+            .formatted(key.part(), key.method(), key.type().getSimpleName());
+    String fix = "Lock each item, as in %s} or %s.![id]}".formatted(items, items);
+    mistakes.warn(new Finding("batch-as-key", key.method().toString(), problem, fix));
+  }
+}
