@@ -24,10 +24,10 @@ class SamplesTest {
       Repository.ROOT.resolve(
           "lock-spring-boot-starter/application-tests/core/src/test/java/io/holdfast/lock/spring/core/key");
 
-  /** The message listener of docs/spring.md, which needs Spring Kafka. */
-  private static final Path LISTENER =
+  /** The samples that need Spring Kafka, Batch, Modulith or the Redis cache. */
+  private static final Path FRAMEWORKS =
       Repository.ROOT.resolve(
-          "lock-spring-boot-starter/application-tests/libraries/src/test/java/io/holdfast/lock/spring/libraries/KafkaCode.java");
+          "lock-spring-boot-starter/application-tests/libraries/src/test/java/io/holdfast/lock/spring/libraries");
 
   /** A project that .ci/run --all builds and tests with Maven and with Gradle. */
   private static final Path SERVICE = Repository.ROOT.resolve("examples/small-service");
@@ -49,7 +49,7 @@ class SamplesTest {
         withoutSpaces(
             Repository.text(MODULE, ".java")
                 + Repository.read(RECIPES)
-                + Repository.read(LISTENER)
+                + Repository.text(FRAMEWORKS, ".java")
                 + Repository.text(DUPLICATES, ".java"));
     List<String> missing = new ArrayList<>();
     for (Document document : pages()) {

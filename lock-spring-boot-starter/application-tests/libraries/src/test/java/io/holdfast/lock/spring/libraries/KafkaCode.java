@@ -10,7 +10,7 @@ import org.springframework.kafka.listener.ConsumerRecordRecoverer;
 import org.springframework.kafka.listener.DefaultErrorHandler;
 import org.springframework.util.backoff.FixedBackOff;
 
-/** Code from docs/spring.md about message listeners. */
+/** Code from docs/frameworks.md about message listeners. */
 final class KafkaCode {
 
   private KafkaCode() {}

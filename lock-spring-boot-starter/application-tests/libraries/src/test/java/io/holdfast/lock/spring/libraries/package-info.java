@@ -1,4 +1,7 @@
-/** Locked methods with R2DBC and Kafka, and classes of Groovy and Scala. */
+/**
+ * Locked methods with R2DBC and the frameworks of docs/frameworks.md, and classes of Groovy and
+ * Scala.
+ */
 @NullMarked
 package io.holdfast.lock.spring.libraries;
 

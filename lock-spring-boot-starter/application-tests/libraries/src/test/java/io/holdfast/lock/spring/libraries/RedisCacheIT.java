@@ -1,0 +1,169 @@
+package io.holdfast.lock.spring.libraries;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.holdfast.lock.spring.DistributedLock;
+import io.holdfast.lock.spring.core.LockFixture;
+import io.holdfast.server.testing.RealRedis;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.IntConsumer;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIf;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.cache.autoconfigure.CacheAutoConfiguration;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.cache.CacheManager;
+import org.springframework.cache.annotation.CacheEvict;
+import org.springframework.cache.annotation.CachePut;
+import org.springframework.cache.annotation.Cacheable;
+import org.springframework.cache.annotation.EnableCaching;
+import org.springframework.context.ApplicationContext;
+
+/** Runs the advice for Spring Boot's Redis cache. The cache has a real server of its own. */
+@DisplayName("Redis cache [real]")
+@Tag("ci")
+@EnabledIf("io.holdfast.server.testing.RealRedis#isAvailable")
+@ExtendWith(OutputCaptureExtension.class)
+class RedisCacheIT extends LockFixture {
+
+  private static final String WARNING = "bean 'cacheManager' sends puts and evictions";
+  private static final int THREADS = 4;
+  private static final int CALLS = 250;
+
+  @EnableCaching
+  static class Application {}
+
+  static class Counter {
+
+    private final AtomicInteger stored = new AtomicInteger();
+    private final CacheManager caches;
+
+    Counter(CacheManager caches) {
+      this.caches = caches;
+    }
+
+    public int stored() {
+      return stored.get();
+    }
+
+    @DistributedLock("counter")
+    @CachePut(cacheNames = "counter", key = "'value'")
+    public int put() {
+      stored.set(read() + 1);
+      return stored.get();
+    }
+
+    @DistributedLock("counter")
+    @CacheEvict(cacheNames = "counter", key = "'value'")
+    public void evict() {
+      stored.set(read() + 1);
+    }
+
+    @DistributedLock(name = "total", key = "#{#order}")
+    @Cacheable("totals")
+    public int total(int order) {
+      return stored.incrementAndGet();
+    }
+
+    @DistributedLock("counter")
+    @CachePut(cacheNames = "counter", key = "'value'")
+    public int set(int value) {
+      return value;
+    }
+
+    private int read() {
+      return caches.getCache("counter").get("value", stored::get);
+    }
+  }
+
+  private final RealRedis server = RealRedis.start();
+
+  private final ApplicationContextRunner byDefault =
+      withRedisOfBoot(application(), server.port())
+          .withConfiguration(AutoConfigurations.of(CacheAutoConfiguration.class))
+          .withUserConfiguration(Application.class, Counter.class)
+          .withPropertyValues("spring.cache.type=redis", "holdfast.lock.mistakes=fail");
+
+  private final ApplicationContextRunner advised =
+      byDefault.withUserConfiguration(FrameworksCode.Caching.class);
+
+  @AfterEach
+  void stopCacheServer() {
+    server.close();
+  }
+
+  private static Counter counter(ApplicationContext context) {
+    return context.getBean(Counter.class);
+  }
+
+  private static void onAllThreads(IntConsumer call) {
+    Runnable calls = () -> IntStream.range(0, CALLS).forEach(call);
+    IntStream.range(0, THREADS)
+        .mapToObj(i -> CompletableFuture.runAsync(calls, task -> new Thread(task).start()))
+        .toList()
+        .forEach(CompletableFuture::join);
+  }
+
+  @Test
+  void byDefault_lockIsReleasedBeforeThePutArrives(CapturedOutput log) {
+    byDefault.run(
+        context -> {
+          counter(context).set(1); // Connects.
+          server.stop();
+          try {
+            counter(context).set(2);
+
+            assertThat(isFree("counter")).isTrue();
+          } finally {
+            server.resume();
+          }
+        });
+
+    assertThat(log.getAll()).containsOnlyOnce(WARNING);
+  }
+
+  @Test
+  void immediateWrites_putLosesNoUpdate(CapturedOutput log) {
+    advised.run(
+        context -> {
+          onAllThreads(i -> counter(context).put());
+
+          assertThat(counter(context).stored()).isEqualTo(THREADS * CALLS);
+        });
+
+    assertThat(log).doesNotContain(WARNING);
+  }
+
+  /** The statistics make Spring Data Redis copy the writer. */
+  @Test
+  void immediateWrites_evictionLosesNoUpdate(CapturedOutput log) {
+    advised
+        .withPropertyValues("spring.cache.redis.enable-statistics=true")
+        .run(
+            context -> {
+              onAllThreads(i -> counter(context).evict());
+
+              assertThat(counter(context).stored()).isEqualTo(THREADS * CALLS);
+            });
+
+    assertThat(log).doesNotContain(WARNING);
+  }
+
+  @Test
+  void immediateWrites_eachValueIsComputedOnce() {
+    advised.run(
+        context -> {
+          onAllThreads(order -> counter(context).total(order));
+
+          assertThat(counter(context).stored()).isEqualTo(CALLS);
+        });
+  }
+}
