@@ -105,11 +105,45 @@ final class CommitGuard implements TransactionExecutionListener {
     }
   }
 
+  /** Returns whether the thread's read-only transaction is known to reject writes. */
+  private static boolean rejectsWrites() {
+    try {
+      for (OpenConnections.Bound open : OpenConnections.all()) {
+        if (open.driver().enforcesReadOnly()) {
+          return !ignoresReadOnly();
+        }
+      }
+      return false;
+    } catch (SQLException | RuntimeException e) {
+      return false; // If afterBegin threw, Spring would leave the transaction open.
+    }
+  }
+
   /**
-   * A read-only transaction may write too, and its call would fail at its end anyway. After an
-   * earlier commit it would not: the caller would then repeat work that has been done. That commit
-   * counts from its beginning, because its callbacks run before this listener hears of its end.
+   * Returns whether a read-only transaction must not commit, because it may write. Its call will
+   * fail at its end anyway. After an earlier commit it would not: the caller would then repeat work
+   * that has been done. That commit counts from its beginning, because its callbacks run before
+   * this listener is notified of its end.
    */
+  private static boolean refusesReadOnly(CallLease call) {
+    return !call.hasBegunCommit() && call.loss() != null && !rejectsWrites();
+  }
+
+  /**
+   * A method that handles the loss may still need to read, for example to refund a payment. Spring
+   * rolls a marked transaction back without an exception.
+   */
+  @Override
+  public void afterBegin(TransactionExecution transaction, @Nullable Throwable failure) {
+    forEachCall(
+        transaction,
+        call -> {
+          if (failure == null && transaction.isReadOnly() && refusesReadOnly(call)) {
+            transaction.setRollbackOnly();
+          }
+        });
+  }
+
   @Override
   public void beforeCommit(TransactionExecution transaction) {
     forEachCall(
@@ -118,7 +152,7 @@ final class CommitGuard implements TransactionExecutionListener {
           if (!transaction.isReadOnly()) {
             call.ensureHeld();
             call.beginCommit();
-          } else if (!call.hasBegunCommit() && call.loss() != null) {
+          } else if (refusesReadOnly(call)) {
             call.ensureHeld();
           }
         });

@@ -103,6 +103,16 @@ public record DriverConnection(Connection connection) {
     return isBusy ? Activity.BUSY : Activity.IDLE;
   }
 
+  /**
+   * Returns whether the driver is known to reject writes while the connection is read-only. For
+   * many drivers, read-only is only a hint.
+   */
+  public boolean enforcesReadOnly() throws SQLException {
+    return Getters.get(connection, "hintReadOnly") instanceof Boolean postgres
+        ? postgres
+        : connection.getMetaData().getDriverName().startsWith("MySQL");
+  }
+
   /** Returns whether {@code SERIALIZABLE} locks the current rows instead of reading a snapshot. */
   public boolean locksWhenSerializable() throws SQLException {
     String product = connection.getMetaData().getDatabaseProductName();

@@ -10,6 +10,8 @@ import static org.mockito.Mockito.verify;
 import io.holdfast.lock.LeaseLostException;
 import io.holdfast.lock.spring.DistributedLock;
 import io.holdfast.lock.spring.mistakes.BankApplication.Access;
+import java.util.ArrayList;
+import java.util.List;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -107,6 +109,22 @@ class FailOnLossLimitsTest {
     assertRolledBack(
         () ->
             bank.onlyFailingOnLoss(() -> bank.readOnly(FailOnLossLimitsTest::depositAndLoseLock)));
+  }
+
+  @Test
+  void readOnlyTransaction_thatBeginsAfterTheLoss_returnsButCommitsNoWrite() {
+    List<Integer> balances = new ArrayList<>();
+    Runnable work =
+        () -> {
+          app.loseLock();
+          bank.readOnly(app::deposit);
+          bank.readOnly(() -> balances.add(app.balance()));
+        };
+
+    assertThatThrownBy(() -> bank.onlyFailingOnLoss(work)).isInstanceOf(LeaseLostException.class);
+
+    assertThat(balances).containsExactly(0);
+    assertThat(app.balance()).isZero();
   }
 
   @Test

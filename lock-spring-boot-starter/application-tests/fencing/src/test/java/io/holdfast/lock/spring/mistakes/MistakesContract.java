@@ -14,6 +14,7 @@ import io.holdfast.lock.LeaseLostException;
 import io.holdfast.lock.spring.internal.mistakes.Finding;
 import io.holdfast.lock.spring.mistakes.BankApplication.Access;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
@@ -437,6 +438,41 @@ abstract class MistakesContract {
                   bank.readOnly(app::balance);
                   app.loseLock();
                 }));
+  }
+
+  /** Returns the steps that a catch block has completed after a refused commit. */
+  private List<String> stepsAfterARefusedCommit() {
+    List<String> steps = new ArrayList<>();
+    Runnable read =
+        () -> {
+          steps.add("read " + app.balance());
+          afterCommit(() -> steps.add("committed"));
+        };
+    Runnable work =
+        () -> {
+          try {
+            bank.inTransaction(this::depositAndLoseLock);
+          } catch (LeaseLostException lost) {
+            bank.readOnly(read);
+            steps.add("refunded");
+            bank.inTransaction(app::deposit);
+            steps.add("wrote");
+          }
+        };
+    assertRolledBack(() -> bank.onlyFailingOnLoss(work));
+    return steps;
+  }
+
+  @Test
+  void failOnLoss_catchBlock_canReadButNotWrite() {
+    assertThat(stepsAfterARefusedCommit()).startsWith("read 0").endsWith("refunded");
+  }
+
+  /** A rollback would detach the entities of an open session, and skip the callbacks. */
+  @Test
+  void failOnLoss_readInACatchBlock_commitsIfTheDriverRejectsWrites() {
+    assertThat(stepsAfterARefusedCommit().contains("committed"))
+        .isEqualTo(!url().startsWith("jdbc:mariadb"));
   }
 
   @Test
