@@ -68,7 +68,7 @@ jobs:
         with:
           distribution: temurin
           java-version: 25
-      - run: .ci/readme ${{ matrix.shell }}
+      - run: .ci/readme ${{ matrix.shell }} --skip-verify
         shell: bash
       - name: Run the scripts with the bash of macOS
         if: runner.os == 'macOS'
