@@ -29,7 +29,10 @@ public class Shop {
     return "shipped " + id;
   }
 
-  /** If this call is paused and a newer holder uses the database, its write is refused. */
+  /**
+   * If this call is paused and a newer holder uses the database, its write is refused. Every other
+   * method that writes under the lock "account" must be fenced too.
+   */
   @PostMapping("/accounts/{id}/deposits")
   @DistributedLock(name = "account", key = "#{#id}", fenced = true)
   @Transactional

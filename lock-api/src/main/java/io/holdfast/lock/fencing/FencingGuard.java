@@ -30,8 +30,9 @@ import javax.sql.DataSource;
  * the next lease is accepted.
  *
  * <p>Immutable and thread-safe, if threads do not share connections. The guard does not protect
- * against writes that bypass the check. The leases of a read lock and the permits of a semaphore
- * have several holders at once, so their tokens must not be checked.
+ * against writes that bypass the check, so every holder that writes must use it. The leases of a
+ * read lock and the permits of a semaphore have several holders at once, so their tokens must not
+ * be checked.
  *
  * <p>By default, HSQLDB ignores trailing blanks. Two locks whose names differ only in trailing
  * blanks share a row there, and can reject each other's holders.

@@ -195,6 +195,9 @@ public @interface DistributedLock {
    * false}. The type is an array only so that the attribute can be omitted, in which case {@code
    * holdfast.lock.fenced} applies.
    *
+   * <p>Fence every method that writes under the lock. A holder without fencing stores no token, so
+   * an earlier holder can still overwrite its update.
+   *
    * <p>{@link io.holdfast.lock.spring.fencing.FencingAutoConfiguration} describes the rare cases,
    * and what is not covered.
    */

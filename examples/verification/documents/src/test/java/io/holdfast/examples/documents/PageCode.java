@@ -42,7 +42,7 @@ final class PageCode {
     Flux<Row> rows();
   }
 
-  interface Accounts {
+  interface Wallets {
     void close(Connection connection, long id);
   }
 
@@ -59,15 +59,15 @@ final class PageCode {
     return Flux.<Object>from(receipt).concatWith(rows);
   }
 
-  static void fencing(LockClient locks, DataSource dataSource, Accounts accounts)
+  static void fencing(LockClient locks, DataSource dataSource, Wallets wallets)
       throws SQLException, InterruptedException {
     FencingGuard guard = FencingGuard.create();
     try (Connection connection = dataSource.getConnection()) {
       guard.createTable(connection); // unless it exists
     }
 
-    try (Lease lease = locks.lock("account:42").acquire()) {
-      guard.inTransaction(dataSource, lease, connection -> accounts.close(connection, 42));
+    try (Lease lease = locks.lock("wallet:42").acquire()) {
+      guard.inTransaction(dataSource, lease, connection -> wallets.close(connection, 42));
     }
   }
 

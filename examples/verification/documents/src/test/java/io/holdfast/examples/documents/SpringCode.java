@@ -71,19 +71,23 @@ final class SpringCode {
     void exportNewOrders(String shop);
   }
 
-  interface Orders {
+  interface Bookings {
     void cancel(long id);
+  }
+
+  interface Wallets {
+    void close(long id);
   }
 
   /** The cases of docs/choosing.md whose work has parts. */
   static class Parts {
 
     private final Shops shops;
-    private final Orders orders;
+    private final Bookings bookings;
 
-    Parts(Shops shops, Orders orders) {
+    Parts(Shops shops, Bookings bookings) {
       this.shops = shops;
-      this.orders = orders;
+      this.bookings = bookings;
     }
 
     @DistributedLock(name = "export", key = "#{#shop}", waitTime = "0s", onFailure = OnFailure.SKIP)
@@ -91,9 +95,9 @@ final class SpringCode {
       shops.exportNewOrders(shop);
     }
 
-    @DistributedLock(name = "order", key = "#{@tenant.get()}/#{#id}", fenced = true)
+    @DistributedLock(name = "booking", key = "#{@tenant.get()}/#{#id}", fenced = true)
     public void cancel(long id) {
-      orders.cancel(id);
+      bookings.cancel(id);
     }
   }
 
@@ -171,16 +175,16 @@ final class SpringCode {
   /** Its transactions check the fencing token. */
   static class FencedService {
 
-    private final Accounts accounts;
+    private final Wallets wallets;
 
-    FencedService(Accounts accounts) {
-      this.accounts = accounts;
+    FencedService(Wallets wallets) {
+      this.wallets = wallets;
     }
 
     @Transactional
-    @DistributedLock(name = "account", key = "#{#id}", fenced = true)
+    @DistributedLock(name = "wallet", key = "#{#id}", fenced = true)
     public void close(long id) {
-      accounts.close(id);
+      wallets.close(id);
     }
   }
 }

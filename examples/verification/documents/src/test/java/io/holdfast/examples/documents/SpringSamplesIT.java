@@ -1,5 +1,8 @@
 package io.holdfast.examples.documents;
 
+import static java.util.stream.Collectors.groupingBy;
+import static java.util.stream.Collectors.mapping;
+import static java.util.stream.Collectors.toSet;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -11,10 +14,16 @@ import io.holdfast.lock.spring.HeldLock;
 import io.holdfast.server.embedded.InMemoryRedis;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Lock;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -32,7 +41,7 @@ import org.springframework.scheduling.annotation.EnableScheduling;
 import org.springframework.transaction.annotation.Transactional;
 import org.springframework.transaction.support.TransactionTemplate;
 
-/** Runs the samples for Spring in applications that fail if Holdfast finds a mistake. */
+/** Runs the samples for Spring together, in an application that fails on any mistake. */
 @Tag("ci")
 @Timeout(value = 10, unit = TimeUnit.MINUTES) // Applications start, perhaps on a busy machine.
 class SpringSamplesIT {
@@ -70,7 +79,12 @@ class SpringSamplesIT {
     }
 
     @Bean
-    SpringCode.Orders orders() {
+    SpringCode.Bookings bookings() {
+      return id -> work();
+    }
+
+    @Bean
+    SpringCode.Wallets wallets() {
       return id -> work();
     }
 
@@ -117,6 +131,8 @@ class SpringSamplesIT {
             SpringCode.NamedReport.class,
             SpringCode.FrequentCases.class,
             SpringCode.Ported.class,
+            SpringCode.FencedService.class,
+            SpringCode.Parts.class,
             SpringKeysCode.class,
             WrongBank.class);
     locks = application.getBean(LockClient.class);
@@ -163,13 +179,27 @@ class SpringSamplesIT {
 
   @Test
   void fencedMethods_holdTheLocksThatThePagesName() {
-    try (var fenced = start(redis, SpringCode.FencedService.class, SpringCode.Parts.class)) {
-      fenced.getBean(SpringCode.FencedService.class).close(42);
-      fenced.getBean(SpringCode.Parts.class).cancel(42);
-      fenced.getBean(SpringCode.Parts.class).export("berlin");
-    }
+    application.getBean(SpringCode.FencedService.class).close(42);
+    application.getBean(SpringCode.Parts.class).cancel(42);
+    application.getBean(SpringCode.Parts.class).export("berlin");
 
-    assertThat(HELD).containsExactly("account:42", "order:acme/42", "export:berlin");
+    assertThat(HELD).containsExactly("wallet:42", "booking:acme/42", "export:berlin");
+  }
+
+  @Test
+  void samples_thatWriteUnderOneLockName_areAllFencedOrAllUnfenced() {
+    Pattern annotation = Pattern.compile("(@DistributedLock\\(name = .*)");
+    Map<String, Set<Boolean>> fenced =
+        Document.all().stream()
+            .flatMap(document -> document.find(annotation).stream())
+            .collect(
+                groupingBy(
+                    line -> line.split("\"", -1)[1],
+                    mapping(line -> line.contains("fenced = true"), toSet())));
+
+    assertThat(fenced)
+        .containsKeys("account", "wallet")
+        .allSatisfy((name, values) -> assertThat(values).as(name).hasSize(1));
   }
 
   @Test
