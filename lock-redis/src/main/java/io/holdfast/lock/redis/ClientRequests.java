@@ -44,7 +44,7 @@ public final class ClientRequests {
    */
   public ClientRequests(
       RedisNode node, RedisIdentity identity, String inbox, String queue, TimeSource time) {
-    RedisKeys keys = new RedisKeys(identity.keyPrefix(), false);
+    RedisKeys keys = new RedisKeys(identity.keyPrefix());
     this.node = node;
     this.inbox = inbox;
     this.ownerChannel = keys.ownerChannel(identity.owner());
@@ -53,7 +53,7 @@ public final class ClientRequests {
         node instanceof ScriptExecutor own
             ? own
             : new RedisNodeAdapter(node, inbox, time, ClientQueries.TIMEOUT);
-    ClientQueries.Self self = new ClientQueries.Self(inbox, identity.owner(), true, queue);
+    ClientQueries.Self self = new ClientQueries.Self(inbox, identity.owner(), queue);
     this.queries = new ClientQueries(server, keys, self, time, task -> threads.execute(task));
   }
 

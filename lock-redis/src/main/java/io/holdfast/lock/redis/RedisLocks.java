@@ -409,7 +409,7 @@ public final class RedisLocks {
       RedisNodeAdapter adapter =
           new RedisNodeAdapter(
               node, identity.newInbox(runtime.random()), runtime.time(), requestTimeout);
-      RedisKeys keys = new RedisKeys(identity.keyPrefix(), false);
+      RedisKeys keys = new RedisKeys(identity.keyPrefix());
       RedisBackend backend =
           new RedisBackend(
               adapter, adapter, keys, runtime.time(), identity.owner(), requestTimeout, () -> {});

@@ -3,7 +3,6 @@ package io.holdfast.lock.redis;
 import static java.util.concurrent.TimeUnit.MINUTES;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.holdfast.lock.Lease;
 import io.holdfast.lock.LockClient;
@@ -13,12 +12,10 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
-import org.junit.jupiter.params.provider.EnumSource.Mode;
 
 /** All kinds of locks on servers that refuse what managed services refuse. */
 @DisplayName("[real] Managed Redis")
@@ -27,17 +24,8 @@ import org.junit.jupiter.params.provider.EnumSource.Mode;
 @Tag("ci")
 class ManagedRedisIT {
 
-  @Test
-  void serviceWhoseScriptsMayNotReadTheClock_isRefusedByConnect() {
-    try (ManagedRedis.Model redis = ManagedRedis.ELASTICACHE_SERVERLESS.start()) {
-      assertThatThrownBy(() -> redis.client().connect())
-          .hasMessageContaining("TIME")
-          .hasMessageContaining("not allowed from script");
-    }
-  }
-
   @ParameterizedTest
-  @EnumSource(mode = Mode.EXCLUDE, names = "ELASTICACHE_SERVERLESS")
+  @EnumSource
   void allKindsOfLocks_workOnEachService(ManagedRedis service) throws Exception {
     try (ManagedRedis.Model redis = service.start();
         LockClient one = redis.client().connect();

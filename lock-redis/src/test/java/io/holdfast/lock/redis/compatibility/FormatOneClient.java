@@ -32,6 +32,7 @@ public final class FormatOneClient implements AutoCloseable {
   private final RespClient commands;
   private final RespClient messages;
   private int acquisitions;
+  private long pollMillis = Long.MAX_VALUE;
 
   /**
    * Connects.
@@ -45,6 +46,12 @@ public final class FormatOneClient implements AutoCloseable {
     this.commands = RespClient.connect(port);
     this.messages = RespClient.connect(port);
     messages.command("SUBSCRIBE", inbox);
+  }
+
+  /** Also repeats a waiting request once a second, for a server that loses messages. */
+  public FormatOneClient polling() {
+    pollMillis = 1_000;
+    return this;
   }
 
   private static String script(String... files) {
@@ -95,9 +102,10 @@ public final class FormatOneClient implements AutoCloseable {
       if (reply.get(0).equals("1")) {
         return new Held(lock, value, Long.parseLong(reply.get(1)));
       }
-      // Repeats the request when the current lease expires.
-      Duration untilExpiry = Duration.ofMillis(Math.max(100, Long.parseLong(reply.get(1))));
-      for (String message = next(untilExpiry); message != null; message = next(untilExpiry)) {
+      // Repeats the request when the current lease expires, or in case a message was lost.
+      Duration pause =
+          Duration.ofMillis(Math.min(pollMillis, Math.max(100, Long.parseLong(reply.get(1)))));
+      for (String message = next(pause); message != null; message = next(pause)) {
         String[] grant = message.split(" ", 3);
         if (grant[2].equals(value)) {
           if (isTrusted(grant[1], reply.get(2))) {
@@ -116,7 +124,7 @@ public final class FormatOneClient implements AutoCloseable {
   }
 
   /** Releases the lock; the script grants it to the next waiter. */
-  void release(Held held) {
+  public void release(Held held) {
     Lock lock = held.lock();
     List<String> reply = run(lock, lock.isMutex() ? RELEASE : SHARED_RELEASE, held.value());
     if (!reply.get(0).equals("1")) {

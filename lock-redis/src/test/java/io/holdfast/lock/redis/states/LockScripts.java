@@ -7,6 +7,7 @@ import io.holdfast.lock.redis.internal.script.Inbox;
 import io.holdfast.lock.redis.internal.script.RedisKeys;
 import io.holdfast.lock.redis.internal.script.ScriptArguments;
 import io.holdfast.lock.redis.internal.script.Scripts;
+import io.holdfast.lock.redis.internal.script.ServerProfile;
 import io.holdfast.lock.redis.simulation.VirtualMachine;
 import io.holdfast.lock.redis.states.LockState.Client;
 import io.holdfast.lock.redis.states.LockState.Transit;
@@ -44,7 +45,7 @@ final class LockScripts {
   private static final long CLOCK_STEP = 1_000_000_000;
 
   static final TimeSource CLOCK = new VirtualMachine(new VirtualHost(1));
-  static final RedisKeys KEYS = new RedisKeys("holdfast", false);
+  static final RedisKeys KEYS = new RedisKeys("holdfast");
 
   private final ScriptServer server;
   private final LockKind[] kinds;
@@ -248,12 +249,8 @@ final class LockScripts {
       }
 
       @Override
-      public boolean countsAllReceivers() {
-        return true;
-      }
-
-      @Override
-      public void listen(Consumer<String> onMessage, Runnable onSubscribed) {}
+      public void listen(
+          ServerProfile profile, Consumer<String> onMessage, Runnable onSubscribed) {}
 
       @Override
       public void close() {}

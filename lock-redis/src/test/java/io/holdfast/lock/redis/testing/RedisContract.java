@@ -84,7 +84,7 @@ public abstract class RedisContract extends KindsContractTest {
 
   private static String keyOf(LockKind.Family family, String lockName) {
     LockKind kind = new LockKind(family, 1, 1);
-    return new RedisKeys("holdfast", false)
+    return new RedisKeys("holdfast")
         .lock(new LeaseKey(lockName, kind, "any", Duration.ZERO, Duration.ZERO));
   }
 }

@@ -1,6 +1,7 @@
 package io.holdfast.lock.redis.testing;
 
 import io.holdfast.lock.redis.internal.script.Inbox;
+import io.holdfast.lock.redis.internal.script.ServerProfile;
 import java.util.List;
 import java.util.function.Consumer;
 
@@ -21,12 +22,7 @@ public final class ScriptedInbox implements Inbox {
   }
 
   @Override
-  public boolean countsAllReceivers() {
-    return true;
-  }
-
-  @Override
-  public void listen(Consumer<String> message, Runnable subscribed) {
+  public void listen(ServerProfile profile, Consumer<String> message, Runnable subscribed) {
     onMessage = message;
     onSubscribed = subscribed;
   }

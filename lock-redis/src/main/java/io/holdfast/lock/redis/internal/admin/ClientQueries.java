@@ -35,10 +35,9 @@ public final class ClientQueries {
    *
    * @param inbox its channel
    * @param owner its name
-   * @param countsAllReceivers whether PUBLISH counts all receivers, unlike in a cluster
    * @param queue what follows the key of a lock in the key of its waiters
    */
-  public record Self(String inbox, String owner, boolean countsAllReceivers, String queue) {}
+  public record Self(String inbox, String owner, String queue) {}
 
   private final ScriptExecutor redis;
   private final Self self;

@@ -1,6 +1,7 @@
 package io.holdfast.lock.redis.internal.admin;
 
 import io.holdfast.lock.LockType;
+import io.holdfast.lock.redis.internal.script.RedisKeys;
 import io.holdfast.lock.redis.internal.script.ScriptExecutor;
 import io.holdfast.lock.redis.internal.script.Scripts;
 import io.holdfast.lock.spi.BackendException;
@@ -98,6 +99,7 @@ final class ClientSurvey {
 
   private final ScriptExecutor redis;
   private final String allClients;
+  private final boolean countsAllReceivers;
   private final ClientQueries.Self self;
   private final TimeSource time;
   private final Executor threads;
@@ -105,19 +107,16 @@ final class ClientSurvey {
   private final AtomicLong requests = new AtomicLong();
   private final Map<Long, Pending> pending = new ConcurrentHashMap<>();
 
-  /**
-   * Creates the surveys of one client.
-   *
-   * @param allClients the channel to which all clients are subscribed
-   */
+  /** Creates the surveys of one client. */
   ClientSurvey(
       ScriptExecutor redis,
-      String allClients,
+      RedisKeys keys,
       ClientQueries.Self self,
       TimeSource time,
       Executor threads) {
     this.redis = redis;
-    this.allClients = allClients;
+    this.allClients = keys.operatorChannel();
+    this.countsAllReceivers = !keys.profile().isSharded();
     this.self = self;
     this.time = time;
     this.threads = threads;
@@ -228,7 +227,7 @@ final class ClientSurvey {
         }
         timeout.cancel();
         boolean awaitsPage = byInbox.values().stream().anyMatch(client -> !client.isComplete());
-        if (awaitsPage || !self.countsAllReceivers() || byInbox.size() + elsewhere < receivers) {
+        if (awaitsPage || !countsAllReceivers || byInbox.size() + elsewhere < receivers) {
           long left = Math.max(0, MAX_DURATION.toNanos() - elapsedNanos());
           long nanos = awaitsPage ? left : Math.min(left, timeoutNanos);
           timeout = time.schedule(Duration.ofNanos(nanos), () -> result.complete(soFar()));
@@ -249,7 +248,7 @@ final class ClientSurvey {
       return new Result(
           List.copyOf(byInbox.values()),
           Math.toIntExact(Math.max(byInbox.size(), all - elsewhere)),
-          self.countsAllReceivers() || (!counts.isEmpty() && counts.size() == subscribers.size()));
+          countsAllReceivers || (!counts.isEmpty() && counts.size() == subscribers.size()));
     }
 
     private long elapsedNanos() {

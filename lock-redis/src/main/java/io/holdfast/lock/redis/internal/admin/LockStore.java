@@ -150,10 +150,11 @@ final class LockStore {
   /** A script reads mutexes of one slot, or one other lock, which can have many holders. */
   private List<List<LockId>> batches(List<LockId> locks) {
     List<List<LockId>> batches = new ArrayList<>();
+    int size = keys.profile().hasHiddenShards() ? 1 : MUTEXES_PER_SCRIPT;
     locks.stream()
         .filter(id -> id.type() == LockType.MUTEX)
         .collect(groupingBy(id -> keys.slot(id.lockName())))
-        .forEach((slot, mutexes) -> batches.addAll(partition(mutexes, MUTEXES_PER_SCRIPT)));
+        .forEach((slot, mutexes) -> batches.addAll(partition(mutexes, size)));
     locks.stream().filter(id -> id.type() != LockType.MUTEX).map(List::of).forEach(batches::add);
     return batches;
   }

@@ -105,15 +105,13 @@ final class RedisHolderLookup {
     return redis
         .run(
             Scripts.ASK_HOLDER,
-            keys.all(lock.family(), lock.lockName()),
+            new String[] {holders, holders + self.queue()},
             keys.ownerChannel(""),
-            request,
-            holders,
-            holders + self.queue())
+            request)
         .thenCompose(
             answer -> {
               pay(answer.get(0));
-              if (answer.get(0) == 0 && self.countsAllReceivers()) {
+              if (answer.get(0) == 0 && !keys.profile().isSharded()) {
                 reply.complete(null);
               }
               int queued = Math.toIntExact(answer.get(1));

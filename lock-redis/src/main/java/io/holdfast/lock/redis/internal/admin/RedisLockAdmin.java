@@ -171,13 +171,14 @@ public final class RedisLockAdmin {
   }
 
   /** Parses the reply of inspect.lua. */
-  private static LockReport mutexReport(
+  private LockReport mutexReport(
       String lockName, List<String> answer, LockReport.@Nullable Holding reply) {
     long millis = Long.parseLong(answer.get(1));
     Duration remaining = Duration.ofMillis(Math.max(0, millis));
     State state;
     if (reply == null) {
-      state = answer.get(KIND).equals(FOREIGN) ? State.FOREIGN : State.UNRESPONSIVE;
+      State silent = keys.profile().deliversMessages() ? State.UNRESPONSIVE : State.UNKNOWN;
+      state = answer.get(KIND).equals(FOREIGN) ? State.FOREIGN : silent;
     } else {
       state = reply.equals(RETAINED) ? State.RETAINED : State.ACTIVE;
     }

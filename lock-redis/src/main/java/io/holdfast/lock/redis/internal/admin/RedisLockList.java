@@ -40,7 +40,6 @@ final class RedisLockList {
   private static final String TIME_IS_UP = "the time limit was reached";
 
   private final RedisKeys keys;
-  private final boolean isCluster;
   private final TimeSource time;
   private final Executor threads;
   private final ClientSurvey clients;
@@ -60,10 +59,9 @@ final class RedisLockList {
       TimeSource time,
       Executor threads) {
     this.keys = keys;
-    this.isCluster = !self.countsAllReceivers();
     this.time = time;
     this.threads = threads;
-    this.clients = new ClientSurvey(redis, keys.operatorChannel(), self, time, threads);
+    this.clients = new ClientSurvey(redis, keys, self, time, threads);
     this.searches = new SerialTasks(threads);
   }
 
@@ -128,6 +126,7 @@ final class RedisLockList {
   private CompletionStage<LockList> complete(String prefix, LockStore store, LockListing listing) {
     return clients
         .ask(prefix, listing::addPage)
+        .thenApply(survey -> keys.profile().deliversMessages() ? survey : unreliable(listing))
         .exceptionallyCompose(failure -> withoutClients(listing, failure))
         .thenComposeAsync(
             survey ->
@@ -137,10 +136,19 @@ final class RedisLockList {
             threads);
   }
 
+  /**
+   * Keeps the pages that have arrived, but concludes nothing from a client's silence. Behind a
+   * sharding proxy, SCAN may also have searched only one shard.
+   */
+  private static ClientSurvey.Result unreliable(LockListing listing) {
+    listing.failScan("this server may not pass the request on to all clients and shards");
+    return ClientSurvey.Result.NOT_ASKED;
+  }
+
   /** In a cluster, the request may have gone to the only master that is down. */
   private CompletionStage<ClientSurvey.Result> withoutClients(
       LockListing listing, Throwable failure) {
-    if (!isCluster || !listing.hasLocks()) {
+    if (!keys.profile().isSharded() || !listing.hasLocks()) {
       return CompletableFuture.failedStage(failure);
     }
     listing.failScan(reason(failure));

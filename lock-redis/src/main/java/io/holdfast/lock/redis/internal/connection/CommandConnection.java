@@ -196,7 +196,7 @@ abstract class CommandConnection implements ScriptExecutor, RedisConnectionState
     BackendException failure = Failures.at(command.server(), refusal);
     if (Failures.isFromReplica(refusal)) {
       failures.onFailure(Reason.LOST, failure);
-    } else if (command.script() != Scripts.RIGHTS && Failures.isAboutAllLocks(refusal)) {
+    } else if (!Scripts.isProbe(command.script()) && Failures.isAboutAllLocks(refusal)) {
       refusals.refused(failure);
     }
   }

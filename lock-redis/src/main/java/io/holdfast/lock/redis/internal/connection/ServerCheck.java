@@ -31,8 +31,8 @@ import java.util.concurrent.CompletionStage;
  *   <li>Does this server have all slots of its cluster? {@link #countMasters()}. Either way a
  *       cluster client is used, if it reaches the masters at the addresses that they announce.
  *   <li>Does the cluster have the database that the URI names? SELECT, in {@code Connector}.
- *   <li>May scripts run the commands that locks need, and write after reading the clock?
- *       rights.lua.
+ *   <li>May scripts run the commands that locks need, and use undeclared keys? Does a proxy hide
+ *       shards? {@code ServerProbe}, whose answers are the client's {@code ServerProfile}.
  *   <li>Do its settings keep locks? INFO and CONFIG GET, in {@code DeploymentProbe}. What cannot be
  *       read is not judged.
  * </ul>

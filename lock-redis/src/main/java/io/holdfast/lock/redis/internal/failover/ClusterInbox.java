@@ -7,6 +7,7 @@ import io.holdfast.lock.redis.internal.connection.Failures;
 import io.holdfast.lock.redis.internal.connection.KeepAlive;
 import io.holdfast.lock.redis.internal.connection.NettyTimeSource;
 import io.holdfast.lock.redis.internal.script.Inbox;
+import io.holdfast.lock.redis.internal.script.ServerProfile;
 import io.lettuce.core.cluster.RedisClusterClient;
 import io.lettuce.core.codec.StringCodec;
 import io.lettuce.core.pubsub.RedisPubSubAdapter;
@@ -71,12 +72,7 @@ public final class ClusterInbox implements Inbox, Reconnector.Owner<ClusterInbox
   }
 
   @Override
-  public boolean countsAllReceivers() {
-    return false;
-  }
-
-  @Override
-  public void listen(Consumer<String> onMessage, Runnable onSubscribed) {
+  public void listen(ServerProfile profile, Consumer<String> onMessage, Runnable onSubscribed) {
     this.onMessage = onMessage;
     this.onSubscribed = onSubscribed;
     MasterInbox.await(

@@ -459,6 +459,9 @@ public final class Master implements ScriptExecutor, RedisNode, Reconnector.Owne
    */
   @Override
   public void listen(List<String> channels, Consumer<String> onMessage, Runnable onSubscribed) {
-    subscriber.start(new Subscription(channels, onMessage), onSubscribed, /* first= */ null);
+    subscriber.start(
+        new Subscription(channels, onMessage, /* isSharded= */ false),
+        onSubscribed,
+        /* first= */ null);
   }
 }

@@ -2,6 +2,7 @@ package io.holdfast.lock.redis.internal.failover;
 
 import io.holdfast.lock.redis.internal.connection.Timeouts;
 import io.holdfast.lock.redis.internal.script.Inbox;
+import io.holdfast.lock.redis.internal.script.ServerProfile;
 import io.holdfast.lock.spi.BlockingWait;
 import io.holdfast.lock.spi.TimeSource;
 import java.time.Duration;
@@ -16,8 +17,7 @@ import java.util.function.Consumer;
  * The inbox of a client with a single master. It is always subscribed to the same server that runs
  * its commands.
  */
-public record MasterInbox(
-    Master master, boolean countsAllReceivers, Channels channels, TimeSource time, Duration timeout)
+public record MasterInbox(Master master, Channels channels, TimeSource time, Duration timeout)
     implements Inbox {
 
   @Override
@@ -26,9 +26,10 @@ public record MasterInbox(
   }
 
   @Override
-  public void listen(Consumer<String> onMessage, Runnable onSubscribed) {
+  public void listen(ServerProfile profile, Consumer<String> onMessage, Runnable onSubscribed) {
     await(
-        master.listen(new Session.Subscription(channels.all(), onMessage), onSubscribed),
+        master.listen(
+            new Session.Subscription(channels.all(), onMessage, profile.isSharded()), onSubscribed),
         time,
         timeout);
   }

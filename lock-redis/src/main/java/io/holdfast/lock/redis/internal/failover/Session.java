@@ -69,8 +69,10 @@ public final class Session implements Reconnector.Connection {
    *
    * @param channels the client's own channel first
    * @param onMessage must not block
+   * @param isSharded whether the client has found shards behind the address, which a session alone
+   *     may not show
    */
-  record Subscription(List<String> channels, Consumer<String> onMessage) {}
+  record Subscription(List<String> channels, Consumer<String> onMessage, boolean isSharded) {}
 
   /** Whether two sessions lead to the same server. */
   enum Identity {
@@ -170,11 +172,11 @@ public final class Session implements Reconnector.Connection {
                 .subscribers(subscription.channels().get(0))
                 .thenApply(count -> count > 0 ? Identity.SAME : Identity.OTHER)
                 .exceptionally(Failures.unlessTimeout(Identity.UNKNOWN));
+    boolean mayBeShards = other.splitsKeys || (subscription != null && subscription.isSharded());
     return check
         .runId()
         .thenCombine(other.runId(), Identity::ofRunIds)
-        .thenCombine(
-            bySubscription, (one, second) -> Identity.combine(one, second, other.splitsKeys));
+        .thenCombine(bySubscription, (one, second) -> Identity.combine(one, second, mayBeShards));
   }
 
   /**
@@ -269,7 +271,7 @@ public final class Session implements Reconnector.Connection {
   }
 
   private CompletionStage<Void> requireReceiver(Subscription subscription) {
-    if (splitsKeys) { // Then each server behind the address counts its own subscribers.
+    if (splitsKeys || subscription.isSharded()) { // Each shard counts its own subscribers.
       return CompletableFuture.completedStage(null);
     }
     String own = subscription.channels().get(0);

@@ -21,7 +21,7 @@ import java.util.function.Function;
 /**
  * Releases many grants with few commands: one for all mutexes of a server, or of a slot in a
  * cluster. Other locks need a command each, because their release also serves the waiters of the
- * lock.
+ * lock. So does every lock behind a sharding proxy.
  */
 record BatchRelease(
     ScriptExecutor redis,
@@ -34,7 +34,7 @@ record BatchRelease(
     Map<LeaseKey, CompletionStage<ReleaseReply>> replies = new HashMap<>();
     Map<Integer, List<LeaseKey>> bySlot = new LinkedHashMap<>();
     for (LeaseKey grant : grants) {
-      if (grant.kind().equals(LockKind.MUTEX)) {
+      if (grant.kind().equals(LockKind.MUTEX) && !keys.profile().hasHiddenShards()) {
         bySlot.computeIfAbsent(keys.slot(grant.lockName()), any -> new ArrayList<>()).add(grant);
       } else {
         replies.put(grant, oneByOne.apply(grant));

@@ -62,16 +62,21 @@ public final class BatchRenewal {
   CompletionStage<List<RenewalReply>> of(List<Renewal> renewals) {
     deadlines.onRenewals(renewals);
     int first = batchKey(renewals.get(0).key());
-    if (renewals.stream().allMatch(one -> !needsDeadline(one) && batchKey(one.key()) == first)) {
+    if (renewals.stream().allMatch(one -> !isSentAlone(one) && batchKey(one.key()) == first)) {
       return send(renewals);
     }
     Map<Integer, List<Integer>> parts = new TreeMap<>();
     for (int i = 0; i < renewals.size(); i++) {
       Renewal renewal = renewals.get(i);
-      int part = needsDeadline(renewal) ? -1 - i : batchKey(renewal.key());
+      int part = isSentAlone(renewal) ? -1 - i : batchKey(renewal.key());
       parts.computeIfAbsent(part, any -> new ArrayList<>()).add(i);
     }
     return sendAll(renewals, parts.values());
+  }
+
+  /** Behind a sharding proxy, even two locks of one slot can be on different shards. */
+  private boolean isSentAlone(Renewal renewal) {
+    return needsDeadline(renewal) || keys.profile().hasHiddenShards();
   }
 
   private static boolean needsDeadline(Renewal renewal) {

@@ -13,6 +13,7 @@ import io.holdfast.lock.redis.internal.script.Inbox;
 import io.holdfast.lock.redis.internal.script.KeyListener;
 import io.holdfast.lock.redis.internal.script.MasterConnections;
 import io.holdfast.lock.redis.internal.script.RedisKeys;
+import io.holdfast.lock.redis.internal.script.RestrictedExecutor;
 import io.holdfast.lock.redis.internal.script.ScriptArguments;
 import io.holdfast.lock.redis.internal.script.ScriptExecutor;
 import io.holdfast.lock.redis.internal.script.Scripts;
@@ -109,24 +110,24 @@ public final class RedisBackend implements LockBackend {
   private final TrackedLocks trackedLocks;
   private final BatchRenewal batchRenewal;
   private final RecentReleases recentReleases;
+  private final QueuePoller poller;
   private final AtomicBoolean hasIgnoredMessage = new AtomicBoolean();
   private final Map<String, Waiter> waiters = new ConcurrentHashMap<>();
 
   public RedisBackend(
-      ScriptExecutor redis,
+      ScriptExecutor server,
       Inbox inbox,
       RedisKeys keys,
       TimeSource time,
       String owner,
       Duration requestTimeout,
       Runnable onClose) {
-    this.redis = redis;
+    this.redis = keys.profile().isRestricted() ? new RestrictedExecutor(server) : server;
     this.inbox = inbox;
     this.keys = keys;
     this.time = time;
     this.arguments = new ScriptArguments(owner, inbox, keys, time, requestTimeout);
-    ClientQueries.Self self =
-        new ClientQueries.Self(inbox.channel(), owner, inbox.countsAllReceivers(), RedisKeys.QUEUE);
+    ClientQueries.Self self = new ClientQueries.Self(inbox.channel(), owner, RedisKeys.QUEUE);
     this.queries =
         new ClientQueries(redis, keys, self, time, task -> leaseListener.executor().execute(task));
     this.admin = new RedisLockAdmin(redis, keys, arguments, queries, time);
@@ -143,13 +144,14 @@ public final class RedisBackend implements LockBackend {
             recalls,
             new ShorteningDeadlines(redis, keys, time, requestTimeout));
     this.recentReleases = new RecentReleases(time, renewalBatchSize(), this::sendReleases);
+    this.poller = new QueuePoller(redis, arguments, time, waiters::containsKey);
     this.requestTimeout = requestTimeout;
     this.onClose = onClose;
   }
 
   /** Subscribes to messages about grants. */
   public void listen() {
-    inbox.listen(this::onMessage, this::onSubscribed);
+    inbox.listen(keys.profile(), this::onMessage, this::onSubscribed);
   }
 
   /**
@@ -266,19 +268,20 @@ public final class RedisBackend implements LockBackend {
       waiters.remove(key.token());
       return new AcquireReply.Granted(answer.get(1), sentAt, reservedTokens);
     }
+    boolean isQueued = answer.get(0) == QUEUED || !key.waitTime().isZero();
     if (waiter != null) {
+      if (isQueued && !keys.profile().deliversMessages()) {
+        poller.add(keys.lock(key), key, waiter.listener, /* isRepeated= */ waiter.queuedAt != null);
+      }
       waiter.queuedAt = new ClockReference(sentAt, answer.get(2));
     }
     AcquireReply.Taken taken =
         new AcquireReply.Taken(Duration.ofMillis(Math.max(0, answer.get(1))))
             .heldBy(ownerName(answer, BEFORE_HOLDER));
-    if (answer.get(0) == QUEUED) {
-      return taken.queued();
-    }
-    if (key.waitTime().isZero()) {
+    if (!isQueued) {
       waiters.remove(key.token());
     }
-    return taken;
+    return answer.get(0) == QUEUED ? taken.queued() : taken;
   }
 
   /** Returns the name whose bytes are at the end of a reply. */
@@ -386,7 +389,7 @@ public final class RedisBackend implements LockBackend {
   /** Takes two steps, because a higher counter does no harm if the lock is lost in between. */
   @Override
   public CompletionStage<Boolean> raiseFencingTokens(LeaseKey key, long token) {
-    String[] counter = {keys.fencingCounterOf(key)};
+    String[] counter = keys.raisedCounter(key);
     return renew(List.of(new Renewal(key, Duration.ZERO)))
         .thenCompose(
             verified ->
@@ -427,7 +430,7 @@ public final class RedisBackend implements LockBackend {
     leaseListener = listener;
     boolean tracked = redis.watch(new KeyChanges());
     updateTracking();
-    return tracked;
+    return tracked && !keys.profile().hasHiddenShards();
   }
 
   private final class KeyChanges implements KeyListener {
@@ -447,9 +450,12 @@ public final class RedisBackend implements LockBackend {
     }
   }
 
-  /** Synchronized, so that the last call sets the last state. */
+  /**
+   * Synchronized, so that the last call sets the last state. A proxy may have enabled tracking on
+   * only one of its shards.
+   */
   private synchronized void updateTracking() {
-    arguments.tracked(redis.isWatching());
+    arguments.tracked(redis.isWatching() && !keys.profile().hasHiddenShards());
   }
 
   private void notifyChange(String key) {

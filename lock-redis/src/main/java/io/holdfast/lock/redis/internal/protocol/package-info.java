@@ -9,6 +9,7 @@
  * <ul>
  *   <li>many leases in one command to {@code BatchRenewal} and {@code BatchRelease};
  *   <li>the deadline of a renewal that shortens a lease to {@code ShorteningDeadlines};
+ *   <li>waiting on a server that does not deliver messages to {@code QueuePoller};
  *   <li>latches, leaders, permits and jobs to {@code RedisSynchronizers};
  *   <li>noticing that a held lock was deleted to {@code TrackedLocks}, and that others wait for a
  *       retained one to {@code Recalls};

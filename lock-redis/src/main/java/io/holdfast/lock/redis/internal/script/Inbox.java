@@ -26,18 +26,13 @@ public interface Inbox extends AutoCloseable {
   String channel();
 
   /**
-   * Returns whether PUBLISH counts every subscriber of the channel. A cluster node counts only its
-   * own.
-   */
-  boolean countsAllReceivers();
-
-  /**
    * Subscribes to the channel. Neither callback may block.
    *
+   * @param profile tells whether the server of the scripts has to count this subscription
    * @param onMessage receives each message
    * @param onSubscribed runs whenever the subscription is active, also after a reconnect
    */
-  void listen(Consumer<String> onMessage, Runnable onSubscribed);
+  void listen(ServerProfile profile, Consumer<String> onMessage, Runnable onSubscribed);
 
   @Override
   void close();

@@ -30,11 +30,24 @@ public final class RedisKeys {
   private static final int MAX_NAME = 512;
 
   private final String prefix;
-  private final boolean clustered;
+  private final ServerProfile profile;
+  private final boolean declaresAll;
 
-  public RedisKeys(String prefix, boolean clustered) {
+  /** Creates the keys for a single open source Redis. */
+  public RedisKeys(String prefix) {
+    this(prefix, ServerProfile.STANDALONE);
+  }
+
+  public RedisKeys(String prefix, ServerProfile profile) {
     this.prefix = prefix;
-    this.clustered = clustered;
+    this.profile = profile;
+    // The RestrictedExecutor derives its own key from the first one.
+    this.declaresAll = profile.keyRule() != ServerProfile.KeyRule.ANY || profile.isRestricted();
+  }
+
+  /** Returns what scripts may do on the server of these keys. */
+  public ServerProfile profile() {
+    return profile;
   }
 
   /**
@@ -42,7 +55,7 @@ public final class RedisKeys {
    * 0 outside a cluster.
    */
   public int slot(String lockName) {
-    return clustered ? ClusterSlots.of(lock(lockName)) : 0;
+    return profile.isSharded() ? ClusterSlots.of(lock(lockName)) : 0;
   }
 
   public String lock(String lockName) {
@@ -130,9 +143,9 @@ public final class RedisKeys {
     };
   }
 
-  /** Returns the keys of several mutexes of one slot, or none outside a cluster. */
+  /** Returns the keys of several mutexes of one slot, or none if they need not be declared. */
   public String[] mutexes(List<LeaseKey> mutexes) {
-    if (!clustered) {
+    if (!declaresAll) {
       return NONE;
     }
     List<String> locks = mutexes.stream().map(one -> lock(one.lockName())).toList();
@@ -150,7 +163,7 @@ public final class RedisKeys {
    */
   public String[] mutex(String lockName) {
     String lock = lock(lockName);
-    return clustered
+    return declaresAll
         ? new String[] {lock, lock + QUEUE, fencingCounter(lock)}
         : new String[] {lock};
   }
@@ -160,9 +173,10 @@ public final class RedisKeys {
     return fencingCounter(lock(lockName));
   }
 
-  /** Returns the key of the fencing counter of a lock of any type. */
-  public String fencingCounterOf(LeaseKey key) {
-    return fencingCounter(lock(key));
+  /** Returns the KEYS of raise-counter.lua, for a lock of any type. */
+  public String[] raisedCounter(LeaseKey key) {
+    String counter = fencingCounter(lock(key));
+    return profile.hasHiddenShards() ? new String[] {lock(key), counter} : new String[] {counter};
   }
 
   /** Returns the KEYS of the scripts for a lock of any type but a latch. */
@@ -170,9 +184,11 @@ public final class RedisKeys {
     return family == Family.MUTEX ? mutex(lockName) : shared(family, lockName);
   }
 
-  /** Returns the KEYS of the scripts that include shared.lua, or none outside a cluster. */
+  /**
+   * Returns the KEYS of the scripts that include shared.lua, or none if they need not be declared.
+   */
   public String[] shared(Family family, String lockName) {
-    if (!clustered) {
+    if (!declaresAll) {
       return NONE;
     }
     String holders = holders(family, lockName);
@@ -184,9 +200,9 @@ public final class RedisKeys {
         : new String[] {holders, queue, fence, capacity};
   }
 
-  /** Returns the keys of a latch and its watchers, or none outside a cluster. */
+  /** Returns the keys of a latch and its watchers, or none if they need not be declared. */
   public String[] latch(String name) {
-    return clustered
+    return declaresAll
         ? new String[] {holders(Family.LATCH, name), watchers(Family.LATCH, name)}
         : NONE;
   }
@@ -196,9 +212,9 @@ public final class RedisKeys {
     return new String[] {lock(name) + ":job", lock(name)};
   }
 
-  /** Returns the KEYS of shared-renew.lua: the locks, or none outside a cluster. */
+  /** Returns the KEYS of shared-renew.lua: the locks, or none if they need not be declared. */
   public String[] renewedShared(List<LeaseKey> leases) {
-    return clustered ? locks(leases) : NONE;
+    return declaresAll ? locks(leases) : NONE;
   }
 
   /** Returns the key of each lock. */
@@ -239,7 +255,7 @@ public final class RedisKeys {
 
   /** Returns a key that all locks of a slot share. */
   private String slotKey(String lock, String name) {
-    return clustered
+    return profile.isSharded()
         ? prefix + ":{" + SlotTags.of(ClusterSlots.of(lock)) + "}:" + name
         : prefix + ':' + name;
   }

@@ -43,12 +43,7 @@ public final class RedisNodeAdapter implements ScriptExecutor, Inbox {
   }
 
   @Override
-  public boolean countsAllReceivers() {
-    return true;
-  }
-
-  @Override
-  public void listen(Consumer<String> onMessage, Runnable onSubscribed) {
+  public void listen(ServerProfile profile, Consumer<String> onMessage, Runnable onSubscribed) {
     node.listen(channel, onMessage, onSubscribed);
   }
 

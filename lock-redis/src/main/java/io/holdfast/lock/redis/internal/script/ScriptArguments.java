@@ -87,7 +87,7 @@ public final class ScriptArguments {
       String owner, Inbox inbox, RedisKeys keys, TimeSource time, Duration recallTimeout) {
     this.owner = owner;
     this.inbox = inbox.channel();
-    this.countsAllReceivers = inbox.countsAllReceivers() ? "1" : "0";
+    this.countsAllReceivers = keys.profile().isSharded() ? "0" : "1";
     this.client = this.inbox + ' ' + countsAllReceivers + ' ';
     this.keys = keys;
     this.time = time;
@@ -133,6 +133,15 @@ public final class ScriptArguments {
   /** Returns the value of a mutex, or the member in the holder set of another lock. */
   public String holder(LeaseKey key) {
     return isMutex(key) ? value(key) : key.kind().permits() + " " + value(key);
+  }
+
+  /** Returns the member of a request in the queue of its lock: see mutex.lua and shared.lua. */
+  public String waiter(LeaseKey key) {
+    LockKind kind = key.kind();
+    String times = text(lastLeaseTime, key.leaseTime()) + ' ' + text(lastWaitTime, key.waitTime());
+    String numbers =
+        isMutex(key) ? text(key.turn().reservedTokens()) : kind.permits() + " " + kind.capacity();
+    return String.join(" ", inbox, times, numbers, value(key));
   }
 
   public static boolean isMutex(LeaseKey key) {

@@ -1,6 +1,8 @@
 package io.holdfast.lock.redis.internal.script;
 
 import io.holdfast.lock.redis.RedisScript;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 
 /**
@@ -12,6 +14,11 @@ public final class Scripts {
 
   private static final String FENCING = "fencing.lua";
   private static final String OWNER = "owner.lua";
+
+  /** The names of the files of each script, separated by blanks. */
+  private static final Map<RedisScript, String> FILES = new ConcurrentHashMap<>();
+
+  private static final Map<RedisScript, RedisScript> RESTRICTED = new ConcurrentHashMap<>();
 
   // ---- mutexes
 
@@ -39,7 +46,7 @@ public final class Scripts {
 
   public static final RedisScript RELEASE_MANY = mutex("release-many.lua");
   public static final RedisScript END_RETENTION = mutex("end-retention.lua");
-  public static final RedisScript RENEW = RedisScript.renewal();
+  public static final RedisScript RENEW = load("renew.lua");
   public static final RedisScript RENEW_BY_DEADLINE = load(FENCING, "deadline.lua", "renew.lua");
   public static final RedisScript FORCE_RELEASE = mutex(OWNER, "force-release.lua");
   public static final RedisScript INSPECT = mutex(OWNER, "check-number.lua", "inspect.lua");
@@ -72,12 +79,25 @@ public final class Scripts {
 
   // ---- checks
 
+  public static final RedisScript POLL = load("check-number.lua", "lock-state.lua", "poll.lua");
+  public static final RedisScript PROBE_KEYS = load("probe-keys.lua");
   public static final RedisScript CLOCK = load(FENCING, "clock.lua");
   public static final RedisScript STILL_HELD = load("still-held.lua");
   public static final RedisScript RAISE_COUNTER = load(FENCING, "raise-counter.lua");
   public static final RedisScript RIGHTS = load("rights.lua");
 
   private Scripts() {}
+
+  /** Returns whether the script tries what a server may refuse, so that a refusal is no news. */
+  public static boolean isProbe(RedisScript script) {
+    return script == RIGHTS || script == PROBE_KEYS;
+  }
+
+  /** Returns the variant of one of these scripts for the {@link RestrictedExecutor}. */
+  static RedisScript restricted(RedisScript script) {
+    return RESTRICTED.computeIfAbsent(
+        script, any -> load(("restricted.lua " + FILES.get(script)).split(" ")));
+  }
 
   private static RedisScript mutex(String... files) {
     return load(
@@ -96,6 +116,8 @@ public final class Scripts {
   }
 
   private static RedisScript load(String... files) {
-    return RedisScript.of(RedisScript.class, files);
+    RedisScript script = RedisScript.of(RedisScript.class, files);
+    FILES.put(script, String.join(" ", files));
+    return script;
   }
 }

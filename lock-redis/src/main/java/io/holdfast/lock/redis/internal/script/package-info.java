@@ -11,6 +11,10 @@
  * from {@code ScriptArguments}. A new script is a Lua file beside {@code RedisScript} and a
  * constant in {@code Scripts}. Keys and values are shared with clients of other versions, so their
  * form must not change; {@code StoredFormatIT} checks that.
+ *
+ * <p>{@code ServerProfile} says what scripts may do on a server. It decides which keys {@code
+ * RedisKeys} declares, and whether {@code RestrictedExecutor} replaces TIME and PUBLISH. Scripts
+ * run those two commands with {@code redis.call}, which is all that the replacements cover.
  */
 @NullMarked
 package io.holdfast.lock.redis.internal.script;

@@ -53,7 +53,7 @@ public record BackendFactory(
   }
 
   private LockBackend open(ClientRuntime runtime) {
-    RedisKeys channels = new RedisKeys(identity.keyPrefix(), false);
+    RedisKeys channels = new RedisKeys(identity.keyPrefix());
     Connector.Connections opened =
         target.connect(
             new Inbox.Channels(
@@ -61,26 +61,41 @@ public record BackendFactory(
                 channels.operatorChannel(),
                 channels.ownerChannel(identity.owner())),
             new ConnectionOptions(requestTimeout, connectTimeout, tls));
-    RedisKeys keys = new RedisKeys(identity.keyPrefix(), opened.isClustered());
+    ServerProbe.Result probed = probe(opened);
     RedisBackend backend =
         new RedisBackend(
             opened.redis(),
             opened.inbox(),
-            keys,
+            new RedisKeys(identity.keyPrefix(), probed.profile()),
             runtime.time(),
             identity.owner(),
             requestTimeout,
             opened.end());
     try {
       backend.listen();
-      new StartupCheck(hazards, target.uris()).run(opened, keys);
+      new StartupCheck(hazards, target.uris()).run(opened, probed.hazards());
       if (replicas != null) {
+        if (probed.profile().hasHiddenShards()) {
+          String reason = " has shards, and WAIT may reach the wrong one; remove awaitReplicas";
+          throw BackendException.permanentFailure(backend.description() + reason, null);
+        }
         backend.awaitReplicas(opened.masterConnections().get(), replicas);
       }
       return backend;
     } catch (RuntimeException e) {
       backend.close();
       throw Connector.cannotOpen(backend.description(), e);
+    }
+  }
+
+  /** Closes the connections if that fails. */
+  private ServerProbe.Result probe(Connector.Connections opened) {
+    RedisKeys keys = new RedisKeys(identity.keyPrefix(), opened.profile());
+    try {
+      return new ServerProbe(opened.redis(), keys, opened.inbox().channel()).run();
+    } catch (RuntimeException e) {
+      opened.close();
+      throw Connector.cannotOpen(opened.redis().address(), e);
     }
   }
 }

@@ -21,6 +21,7 @@ import io.holdfast.lock.redis.internal.script.Inbox;
 import io.holdfast.lock.redis.internal.script.MasterConnections;
 import io.holdfast.lock.redis.internal.script.ScriptExecutor;
 import io.holdfast.lock.redis.internal.script.Scripts;
+import io.holdfast.lock.redis.internal.script.ServerProfile;
 import io.holdfast.lock.spi.BackendException;
 import io.holdfast.lock.spi.BlockingWait;
 import io.lettuce.core.AbstractRedisClient;
@@ -51,7 +52,7 @@ final class Connector {
    *
    * @param redis runs the scripts
    * @param inbox receives the messages of the client
-   * @param isClustered whether all keys of a script must be in one slot
+   * @param profile what the connection has shown of the server, before the {@link ServerProbe}
    * @param masters the number of masters if this client reaches only one node of a cluster;
    *     otherwise 0
    * @param hazards reads settings that endanger locks
@@ -61,7 +62,7 @@ final class Connector {
   record Connections(
       ScriptExecutor redis,
       Inbox inbox,
-      boolean isClustered,
+      ServerProfile profile,
       long masters,
       Supplier<CompletionStage<List<Hazard>>> hazards,
       Supplier<MasterConnections> masterConnections,
@@ -311,11 +312,10 @@ final class Connector {
         // A little longer, so that the last failure is reported and not the timeout.
         new MasterInbox(
             master,
-            !first.splitsKeys(),
             channels,
             RunningTimer.runningTime(client.getResources().timer()),
             connectTimeout.plus(requestTimeout)),
-        first.splitsKeys(),
+        first.splitsKeys() ? ServerProfile.CLUSTER : ServerProfile.STANDALONE,
         first.hello().isClustered() ? countMasters(master, first) : 0,
         () -> master.send(server -> probe(client).at(server.masters())),
         () -> {
@@ -354,7 +354,7 @@ final class Connector {
       return new Connections(
           cluster,
           new ClusterInbox(channels, client, endpoint),
-          true,
+          ServerProfile.CLUSTER,
           0,
           () -> probe(client).atCluster(connection.async().clusterInfo(), cluster.masters()),
           () -> ClusterMasterConnections.connect(endpoint, client),

@@ -2,7 +2,6 @@ package io.holdfast.lock.redis.internal.startup;
 
 import io.holdfast.lock.redis.Hazard;
 import io.holdfast.lock.redis.HazardPolicy;
-import io.holdfast.lock.redis.internal.script.RedisKeys;
 import io.holdfast.lock.spi.BlockingWait;
 import io.lettuce.core.RedisURI;
 import java.util.ArrayList;
@@ -17,13 +16,14 @@ import java.util.List;
  */
 record StartupCheck(HazardRules rules, List<RedisURI> uris) {
 
-  /** Runs the checks. No timeout is needed here, because each request has its own. */
-  void run(Connector.Connections opened, RedisKeys keys) {
-    List<Hazard> found =
-        new ArrayList<>(
-            RightsCheck.hazards(
-                opened.redis(), keys.mutex("rights-check"), opened.inbox().channel()));
+  /**
+   * Runs the checks. No timeout is needed here, because each request has its own.
+   *
+   * @param rights the hazards that the {@link ServerProbe} has found
+   */
+  void run(Connector.Connections opened, List<Hazard> rights) {
     if (rules.policy() != HazardPolicy.OFF) {
+      List<Hazard> found = new ArrayList<>(rights);
       found.addAll(DeploymentProbe.tls(uris));
       found.addAll(BlockingWait.join(opened.hazards().get()));
       rules.apply(opened.redis().address(), found);

@@ -11,9 +11,11 @@
  *       that master. It gets its Lettuce client from a {@code ClientProvider}: {@code NewClients}
  *       creates one with {@code ConnectionOptions} and {@code ClientThreads}, and {@code
  *       ApplicationClient} uses the application's client or its {@code ClientSettings}.
- *   <li>{@code StartupCheck} checks the user's permissions ({@code RightsCheck}), and settings that
- *       endanger locks: {@code DeploymentProbe} reads them, {@code DeploymentCheck} judges them,
- *       and {@code HazardRules} decides what is reported.
+ *   <li>{@code ServerProbe} finds out what scripts may do on the server, and {@code RightsCheck}
+ *       judges the user's permissions.
+ *   <li>{@code StartupCheck} checks settings that endanger locks: {@code DeploymentProbe} reads
+ *       them, {@code DeploymentCheck} judges them, and {@code HazardRules} decides what is
+ *       reported.
  *   <li>If that fails and the client must not fail fast, {@code ConnectingBackend} repeats it in
  *       the background.
  * </ol>

@@ -12,6 +12,7 @@ import io.holdfast.lock.redis.RedisScript;
 import io.holdfast.lock.redis.internal.script.KeyScanner;
 import io.holdfast.lock.redis.internal.script.RedisKeys;
 import io.holdfast.lock.redis.internal.script.Scripts;
+import io.holdfast.lock.redis.internal.script.ServerProfile;
 import io.holdfast.lock.redis.testing.ScriptedNode;
 import io.holdfast.lock.spi.BackendException;
 import io.holdfast.lock.spi.LeaseListener;
@@ -40,8 +41,8 @@ class RedisLockListTest {
   private final RedisLockList lists =
       new RedisLockList(
           server,
-          new RedisKeys("holdfast", false),
-          new ClientQueries.Self("inbox", "operator", true, RedisKeys.QUEUE),
+          new RedisKeys("holdfast"),
+          new ClientQueries.Self("inbox", "operator", RedisKeys.QUEUE),
           runtime,
           task -> runtime.schedule(Duration.ZERO, task));
 
@@ -282,8 +283,8 @@ class RedisLockListTest {
     RedisLockList ofCluster =
         new RedisLockList(
             server,
-            new RedisKeys("holdfast", false),
-            new ClientQueries.Self("inbox", "operator", false, RedisKeys.QUEUE),
+            new RedisKeys("holdfast", ServerProfile.CLUSTER),
+            new ClientQueries.Self("inbox", "operator", RedisKeys.QUEUE),
             runtime,
             Runnable::run);
     return ofCluster

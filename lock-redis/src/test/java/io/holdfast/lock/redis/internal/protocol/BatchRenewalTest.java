@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.holdfast.lock.redis.internal.script.RedisKeys;
 import io.holdfast.lock.redis.internal.script.ScriptArguments;
 import io.holdfast.lock.redis.internal.script.Scripts;
+import io.holdfast.lock.redis.internal.script.ServerProfile;
 import io.holdfast.lock.redis.testing.ScriptedInbox;
 import io.holdfast.lock.redis.testing.ScriptedNode;
 import io.holdfast.lock.spi.BackendException;
@@ -28,7 +29,7 @@ class BatchRenewalTest {
   private final ScriptedNode node = new ScriptedNode(new ArrayList<>());
   private final List<String> changed = new ArrayList<>();
   private Recalls recalls;
-  private final BatchRenewal renewal = renewal(new RedisKeys("holdfast", false));
+  private final BatchRenewal renewal = renewal(new RedisKeys("holdfast"));
 
   private BatchRenewal renewal(RedisKeys keys) {
     ScriptedInbox inbox = new ScriptedInbox(new ArrayList<>());
@@ -153,7 +154,7 @@ class BatchRenewalTest {
 
   @Test
   void renew_inCluster_runsOneScriptPerSlot_thatFailsIndependently() {
-    BatchRenewal clustered = renewal(new RedisKeys("holdfast", true));
+    BatchRenewal clustered = renewal(new RedisKeys("holdfast", ServerProfile.CLUSTER));
 
     // {x} and x are the same hash tag, so they share a slot; y has another one.
     CompletableFuture<List<RenewalReply>> replies =

@@ -41,7 +41,7 @@ class HolderNameTest {
         new RedisBackend(
             node,
             new ScriptedInbox(new ArrayList<>()),
-            new RedisKeys("holdfast", false),
+            new RedisKeys("holdfast"),
             new VirtualRuntime(),
             owner,
             Duration.ofSeconds(1),

@@ -31,7 +31,7 @@ class RecallsTest {
 
   private final VirtualRuntime runtime = new VirtualRuntime();
   private final ScriptedNode node = new ScriptedNode(new ArrayList<>());
-  private final RedisKeys keys = new RedisKeys("holdfast", false);
+  private final RedisKeys keys = new RedisKeys("holdfast");
   private final ScriptArguments arguments =
       new ScriptArguments(
           "app@host 7", new ScriptedInbox(new ArrayList<>()), keys, runtime, Duration.ofSeconds(1));

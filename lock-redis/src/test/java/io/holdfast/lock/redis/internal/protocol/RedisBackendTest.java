@@ -47,7 +47,7 @@ class RedisBackendTest {
   private final ScriptedNode node = new ScriptedNode(closed);
   private final ScriptedInbox inbox = new ScriptedInbox(closed);
   private final VirtualRuntime runtime = new VirtualRuntime();
-  private final RedisBackend backend = backend(new RedisKeys("holdfast", false));
+  private final RedisBackend backend = backend(new RedisKeys("holdfast"));
   private final RecordingListener listener = new RecordingListener();
 
   private RedisBackend backend(RedisKeys keys) {

@@ -60,7 +60,7 @@ class RedisSynchronizersTest {
       new RedisBackend(
           node,
           inbox,
-          new RedisKeys("holdfast", false),
+          new RedisKeys("holdfast"),
           runtime,
           "app@host 7",
           Duration.ofSeconds(1),

@@ -60,7 +60,7 @@ class ReplicaAcknowledgerTest {
     }
   }
 
-  private static final RedisKeys KEYS = new RedisKeys("holdfast", false);
+  private static final RedisKeys KEYS = new RedisKeys("holdfast");
 
   private final ScriptedMaster master = new ScriptedMaster();
   private final ReplicaAcknowledger replication =

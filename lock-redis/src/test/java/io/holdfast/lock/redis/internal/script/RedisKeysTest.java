@@ -22,7 +22,7 @@ class RedisKeysTest {
 
   @Test
   void keys_startWithPrefix_andShareOneFencingCounter() {
-    RedisKeys keys = new RedisKeys("app", false);
+    RedisKeys keys = new RedisKeys("app");
 
     assertThat(keys.mutex("order:42")).containsExactly("app:{order:42}");
     assertThat(keys.fencingCounterOf("order:42")).isEqualTo("app:fence");
@@ -31,7 +31,7 @@ class RedisKeysTest {
 
   @Test
   void keys_ofMutexInCluster_includeQueueAndFencingCounter() {
-    RedisKeys keys = new RedisKeys("app", true);
+    RedisKeys keys = new RedisKeys("app", ServerProfile.CLUSTER);
 
     String fence = keys.fencingCounterOf("a");
     assertThat(keys.mutex("a")).containsExactly("app:{a}", "app:{a}:queue", fence);
@@ -41,7 +41,7 @@ class RedisKeysTest {
 
   @Test
   void locksOfDifferentFamilies_withSameName_shareOnlyFencingCounter() {
-    RedisKeys keys = new RedisKeys("app", true);
+    RedisKeys keys = new RedisKeys("app", ServerProfile.CLUSTER);
 
     String fence = keys.fencingCounterOf("x");
     assertThat(keys.shared(Family.READ_WRITE, "x"))
@@ -54,7 +54,7 @@ class RedisKeysTest {
   /** With client tracking, a server remembers each key that a script declares. */
   @Test
   void scriptsOutsideCluster_declareNoKeysOfSharedLocks() {
-    RedisKeys keys = new RedisKeys("app", false);
+    RedisKeys keys = new RedisKeys("app");
 
     assertThat(keys.shared(Family.READ_WRITE, "x")).isEmpty();
     assertThat(keys.latch("x")).isEmpty();
@@ -64,7 +64,7 @@ class RedisKeysTest {
   @ParameterizedTest
   @ValueSource(strings = {"order:42", "a}b", "x}:rw", "{"})
   void key_mapsBackToItsLockOnly(String name) {
-    RedisKeys keys = new RedisKeys("app", false);
+    RedisKeys keys = new RedisKeys("app");
 
     for (Family family : Family.values()) {
       String key = keys.holders(family, name);
@@ -78,7 +78,7 @@ class RedisKeysTest {
   @ParameterizedTest
   @ValueSource(strings = {"order:42", "a{b}c", "{", "größe", "a}b", "{}", "{{x}}", "x}:queue{"})
   void keysOfLock_inCluster_shareOneSlot(String name) {
-    RedisKeys keys = new RedisKeys("holdfast", true);
+    RedisKeys keys = new RedisKeys("holdfast", ServerProfile.CLUSTER);
 
     for (String[] all :
         List.of(
@@ -91,7 +91,7 @@ class RedisKeysTest {
 
   @Test
   void fencingCounters_inCluster_areAtMostOnePerSlot() {
-    RedisKeys keys = new RedisKeys("holdfast", true);
+    RedisKeys keys = new RedisKeys("holdfast", ServerProfile.CLUSTER);
     Set<String> counters = new HashSet<>();
 
     for (int i = 0; i < 200_000; i++) {

@@ -1,20 +1,28 @@
 package io.holdfast.lock.redis.internal.startup;
 
 import static io.holdfast.lock.redis.testing.ReplicatedServers.inTime;
+import static io.holdfast.lock.redis.testing.ShardProxy.Rule.NO_TIME;
+import static io.holdfast.lock.redis.testing.ShardProxy.Rule.REDIS_6_0;
+import static java.util.concurrent.TimeUnit.MINUTES;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.holdfast.lock.redis.HazardPolicy;
+import io.holdfast.lock.Lease;
+import io.holdfast.lock.ReleaseResult;
 import io.holdfast.lock.redis.RedisLocks;
-import io.holdfast.lock.redis.testing.ManagedRedis;
 import io.holdfast.lock.redis.testing.RawRedis;
 import io.holdfast.lock.redis.testing.RedisContract;
 import io.holdfast.lock.redis.testing.ServerFixture;
+import io.holdfast.lock.redis.testing.ShardProxy;
 import io.holdfast.lock.redis.testing.TestServer;
 import io.holdfast.lock.spi.BackendException;
+import io.holdfast.lock.spi.LockKind.Family;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-/** What {@code connect()} says about servers on which scripts cannot run what locks need. */
+/** Real servers on which scripts cannot run TIME or PUBLISH. */
 @DisplayName("[real] server check")
 class ServerCheckIT extends ServerFixture {
 
@@ -23,35 +31,40 @@ class ServerCheckIT extends ServerFixture {
     return TestServer.real(config);
   }
 
-  private RedisLocks.Builder without(String command) {
-    return RedisContract.patient().uri(closed(start("--rename-command", command, "")).uri());
-  }
-
   @Test
-  void connect_whereScriptsCannotReadTheClock_isRejected() {
-    assertThatThrownBy(without("TIME")::connect)
+  void connect_whereScriptsCannotReadTheClockInAnyWay_isRejected() {
+    ShardProxy old = closed(ShardProxy.inFrontOf(List.of(server.port()), NO_TIME, REDIS_6_0));
+
+    assertThatThrownBy(RedisContract.patient().uri(old.uri())::connect)
         .isInstanceOf(BackendException.class)
         .hasMessageContaining("cannot run TIME in the scripts of locks, so no lock can be acquired")
-        .hasMessageContaining("(ERR Unknown Redis command called from script)");
+        .hasMessageContaining("(ERR This Redis command is not allowed from script)");
+    assertThat(command("DBSIZE")).isEqualTo(":0\r\n");
   }
 
   @Test
-  void connect_toServerlessCache_namesWhatItLacks() throws Exception {
-    try (ManagedRedis.Model service = ManagedRedis.ELASTICACHE_SERVERLESS.start()) {
-      assertThatThrownBy(service.client()::connect)
-          .isInstanceOf(BackendException.class)
-          .hasMessageContaining("cannot run TIME in the scripts of locks")
-          .hasMessageContaining("This Redis command is not allowed from script");
-    }
+  void lock_onServerWithoutTime_isHandedOver() throws Exception {
+    assertHandsOver(closed(start("--rename-command", "TIME", "")));
   }
 
   @Test
-  void connect_toClusterWhereScriptsCannotPublish_isHazard() {
+  void lock_onClusterWithoutPublish_isHandedOver() throws Exception {
     TestServer node = closed(start("--cluster-enabled", "yes", "--rename-command", "PUBLISH", ""));
     RawRedis.at(node.port()).command("CLUSTER", "ADDSLOTSRANGE", "0", "16383");
     inTime().until(() -> RawRedis.at(node.port()).command("CLUSTER", "INFO").contains("state:ok"));
 
-    assertThatThrownBy(RedisContract.patient().uri(node.uri()).hazards(HazardPolicy.FAIL)::connect)
-        .hasMessageContaining("service: The service refuses PUBLISH in scripts");
+    assertHandsOver(node);
+  }
+
+  private void assertHandsOver(TestServer redis) throws Exception {
+    RedisLocks.Builder builder = RedisContract.patient().uri(redis.uri());
+    Lease held = connect(builder).semaphore(NAME, 1).permit().acquire();
+    CompletionStage<Lease> next = connect(builder).semaphore(NAME, 1).permit().acquireAsync();
+    inTime().until(() -> RedisContract.hasWaiterAt(redis.uri(), Family.SEMAPHORE, NAME));
+
+    assertThat(held.release()).isEqualTo(ReleaseResult.RELEASED);
+
+    assertThat(next.toCompletableFuture().get(1, MINUTES).fencingToken())
+        .isGreaterThan(held.fencingToken());
   }
 }

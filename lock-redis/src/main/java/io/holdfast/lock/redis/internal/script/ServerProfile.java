@@ -1,0 +1,51 @@
+package io.holdfast.lock.redis.internal.script;
+
+/**
+ * What the scripts of a client may do on its server. The client finds that out once, when it
+ * connects. No part of it is derived from an address, a version or the name of a vendor.
+ *
+ * @param keyRule which keys a script may use
+ * @param hasTime whether scripts can run TIME
+ * @param deliversMessages whether the messages of scripts reach every client; if not, waiters poll
+ */
+public record ServerProfile(KeyRule keyRule, boolean hasTime, boolean deliversMessages) {
+
+  /** A single open source Redis. */
+  public static final ServerProfile STANDALONE = new ServerProfile(KeyRule.ANY, true, true);
+
+  /** An open source Redis Cluster. */
+  public static final ServerProfile CLUSTER = new ServerProfile(KeyRule.ONE_SLOT, true, true);
+
+  /** Which keys a script may use. Each rule is stricter than the one before. */
+  public enum KeyRule {
+    /** Any key, also one that the script does not declare in KEYS. */
+    ANY,
+    /** Only declared keys. */
+    DECLARED,
+    /** Only declared keys of one slot, as in a cluster. */
+    ONE_SLOT,
+    /**
+     * Only the declared keys of one lock. A proxy sends the script to the shard of its first key,
+     * by a hash function that need not be that of a cluster. Its shards may not forward messages to
+     * each other.
+     */
+    ONE_LOCK
+  }
+
+  /** Returns whether scripts need the {@link RestrictedExecutor}. */
+  public boolean isRestricted() {
+    return !hasTime || !deliversMessages;
+  }
+
+  /**
+   * Returns whether there may be several shards. PUBLISH then counts the subscribers of only one.
+   */
+  public boolean isSharded() {
+    return keyRule == KeyRule.ONE_SLOT || keyRule == KeyRule.ONE_LOCK;
+  }
+
+  /** Returns whether the address is a proxy whose shards do not show as those of a cluster. */
+  public boolean hasHiddenShards() {
+    return keyRule == KeyRule.ONE_LOCK;
+  }
+}

@@ -1,0 +1,12 @@
+-- Tells a client that gets no messages which of its waiters have missed one. Every script that sends a waiter a
+-- message also removes that waiter from the queue. Changes nothing. Loaded after lock-state.lua.
+--
+-- KEYS  1 the lock: the key of its holders, 2 its queue
+-- ARGV  the member of each waiter: see mutex.lua and shared.lua
+-- Returns {the state number of the lock, then for each waiter 1 if it is still queued, else 0}
+
+local answer = {tonumber(stateNumber(KEYS[1]))}
+for i, member in ipairs(ARGV) do
+  answer[i + 1] = redis.call('ZSCORE', KEYS[2], member) and 1 or 0
+end
+return answer

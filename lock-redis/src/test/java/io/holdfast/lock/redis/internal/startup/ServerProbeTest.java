@@ -1,0 +1,168 @@
+package io.holdfast.lock.redis.internal.startup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.holdfast.lock.redis.Hazard;
+import io.holdfast.lock.redis.RedisScript;
+import io.holdfast.lock.redis.internal.script.RedisKeys;
+import io.holdfast.lock.redis.internal.script.ServerProfile;
+import io.holdfast.lock.redis.internal.script.ServerProfile.KeyRule;
+import io.holdfast.lock.redis.testing.ScriptedNode;
+import io.holdfast.lock.spi.BackendException;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeoutException;
+import org.junit.jupiter.api.Test;
+
+/**
+ * What the probe concludes from replies and failures. {@code RentedRedisIT} runs it on servers, and
+ * {@link ConnectFailuresIT} tests the permissions that a real server reports.
+ */
+class ServerProbeTest {
+
+  private final BackendException refused = BackendException.permanentFailure("no", null);
+  private final BackendException loading = BackendException.transientFailure("later", null);
+  private final BackendException late =
+      BackendException.transientFailure("no reply", new TimeoutException());
+
+  /** The reply or failure of each step of probe-keys.lua that does not reply 1. */
+  private final Map<String, Object> steps = new HashMap<>();
+
+  private final Queue<RuntimeException> failuresOfRights = new ArrayDeque<>();
+  private final List<String> sent = new ArrayList<>();
+  private List<String> rights = List.of();
+
+  private final ScriptedNode node =
+      new ScriptedNode(new ArrayList<>()) {
+        @Override
+        public CompletionStage<List<Long>> run(RedisScript script, String[] keys, String... args) {
+          String step = args.length == 0 ? "clock" : args[0];
+          sent.add(step);
+          Object reply = steps.getOrDefault(step, 1L);
+          return reply instanceof Long number
+              ? CompletableFuture.completedStage(List.of(number))
+              : CompletableFuture.failedStage((Throwable) reply);
+        }
+
+        @Override
+        public CompletionStage<List<String>> read(
+            RedisScript script, String[] keys, String... args) {
+          return failuresOfRights.isEmpty()
+              ? CompletableFuture.completedStage(rights)
+              : CompletableFuture.failedStage(failuresOfRights.remove());
+        }
+      };
+
+  private ServerProbe.Result probe(ServerProfile known) {
+    return new ServerProbe(node, new RedisKeys("holdfast", known), "holdfast:inbox:a").run();
+  }
+
+  private ServerProfile profile() {
+    return probe(ServerProfile.STANDALONE).profile();
+  }
+
+  @Test
+  void cluster_isNotAskedAboutKeys() {
+    assertThat(probe(ServerProfile.CLUSTER).profile()).isEqualTo(ServerProfile.CLUSTER);
+    assertThat(sent).isEmpty();
+  }
+
+  @Test
+  void missedMarker_showsShards() {
+    steps.put("read", 0L);
+
+    assertThat(profile().keyRule()).isEqualTo(KeyRule.ONE_LOCK);
+  }
+
+  @Test
+  void missedMarker_thatWasEvicted_provesNothing() {
+    steps.putAll(Map.of("read", 0L, "delete", 0L));
+
+    assertThat(profile()).isEqualTo(ServerProfile.STANDALONE);
+  }
+
+  @Test
+  void refusalOfTwoKeys_showsShards_whateverItsText() {
+    steps.put("read", refused);
+
+    assertThat(profile().keyRule()).isEqualTo(KeyRule.ONE_LOCK);
+  }
+
+  @Test
+  void refusalOfEveryStep_provesNothing() {
+    steps.putAll(Map.of("write", refused, "undeclared", refused, "read", refused));
+
+    assertThat(profile()).isEqualTo(ServerProfile.STANDALONE);
+  }
+
+  @Test
+  void transientFailuresOfLaterSteps_proveNothing() {
+    steps.putAll(Map.of("undeclared", loading, "read", loading));
+
+    assertThat(profile()).isEqualTo(ServerProfile.STANDALONE);
+  }
+
+  @Test
+  void unavailableServer_changesNothing() {
+    steps.putAll(Map.of("write", loading, "read", 0L));
+
+    assertThat(probe(ServerProfile.STANDALONE))
+        .isEqualTo(new ServerProbe.Result(ServerProfile.STANDALONE, List.of()));
+  }
+
+  @Test
+  void unexpectedFailure_changesNothing() {
+    failuresOfRights.add(new IllegalStateException("no"));
+
+    assertThat(profile()).isEqualTo(ServerProfile.STANDALONE);
+  }
+
+  @Test
+  void lateReply_getsSecondAttempt() {
+    failuresOfRights.add(late);
+    rights = List.of("TIME ERR not allowed");
+
+    assertThat(profile().hasTime()).isFalse();
+  }
+
+  @Test
+  void lateReply_getsNoThirdAttempt() {
+    failuresOfRights.addAll(List.of(late, late, refused));
+
+    assertThat(profile()).isEqualTo(ServerProfile.STANDALONE);
+  }
+
+  @Test
+  void permanentFailure_isThrown_afterMarkerIsDeleted() {
+    failuresOfRights.add(refused);
+
+    assertThatThrownBy(this::profile).isSameAs(refused);
+    assertThat(sent).endsWith("delete");
+  }
+
+  @Test
+  void missingPermission_doesNotHideRefusal() {
+    rights = List.of("HGET", "PUBLISH ERR another slot");
+
+    ServerProbe.Result result = probe(ServerProfile.CLUSTER);
+
+    assertThat(result.profile().deliversMessages()).isFalse();
+    assertThat(result.hazards())
+        .extracting(Hazard::remedy)
+        .containsExactly("Allow it: ACL SETUSER <user> +hget");
+  }
+
+  @Test
+  void serverThatCannotWriteAfterReadingTheClock_isRefused() {
+    rights = List.of("ZREM Write commands not allowed after non deterministic commands");
+
+    assertThatThrownBy(this::profile).hasMessageContaining("use Redis 5 or later");
+  }
+}
