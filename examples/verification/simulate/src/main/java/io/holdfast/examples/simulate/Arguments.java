@@ -7,8 +7,8 @@ final class Arguments {
 
   static final String USAGE =
       """
-      Usage: examples/run simulate [--schedules N] [--seed S] [--beyond | --one-server]
-             examples/run simulate --replay S [--beyond | --one-server]
+      Usage: examples/run simulate [--schedules N] [--seed S] [--beyond | --one-server | --serverless]
+             examples/run simulate --replay S [--beyond | --one-server | --serverless]
 
       Runs the production code of the quorum lock in virtual time: four clients contend for one
       lock on five masters, while twenty things go wrong. Every grant is checked against true time. Each schedule is derived from its seed.
@@ -19,6 +19,7 @@ final class Arguments {
         --beyond        with wall clocks that jump, which no lease can survive: counts overlaps and
                         the writes that the resource rejects by their fencing token
         --one-server    all kinds of locks on one server, which runs the scripts themselves
+        --serverless    the same without TIME and without messages, so that waiters poll
         --help          show this text
 
       Exit status: 0 if no guarantee was violated, 1 if one was (the first such schedule is reduced
@@ -32,6 +33,7 @@ final class Arguments {
   private boolean replay;
   private boolean beyond;
   private boolean oneServer;
+  private boolean serverless;
   private boolean help;
 
   /**
@@ -53,18 +55,22 @@ final class Arguments {
             .value("--replay", arguments::replay)
             .flag("--beyond", () -> arguments.beyond = true)
             .flag("--one-server", () -> arguments.oneServer = true)
+            .flag("--serverless", () -> arguments.serverless = true)
             .read(args);
     return arguments;
   }
 
   /** Returns the schedule of a seed, of the requested kind. */
   Schedule schedule(long ofSeed) {
+    if (serverless) {
+      return Schedule.ofServerless(ofSeed);
+    }
     return oneServer ? Schedule.ofOneServer(ofSeed) : Schedule.of(ofSeed, beyond);
   }
 
   /** Returns the option that replays a schedule of the same kind. */
   String kind() {
-    return oneServer ? " --one-server" : beyond ? " --beyond" : "";
+    return serverless ? " --serverless" : oneServer ? " --one-server" : beyond ? " --beyond" : "";
   }
 
   private void replay(String value) {

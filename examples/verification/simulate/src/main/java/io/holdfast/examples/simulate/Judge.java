@@ -20,6 +20,9 @@ final class Judge {
   /** More than a message, its reply and a callback take if nothing is slow. */
   private static final long ON_THE_WAY_NANOS = 3_000_000;
 
+  /** A client polls every 50 ms, but each of its two waiters can replace one poll. */
+  private static final long POLL_NANOS = 150_000_000;
+
   private static final long WATCHED_AFTER_NANOS = 700_000_000;
   private static final long NOTICED_WITHIN_NANOS = 150_000_000;
 
@@ -261,6 +264,10 @@ final class Judge {
       return want.kind().family() == other.want().kind().family();
     }
 
+    boolean fitsBeside(Waiting other) {
+      return (long) want.kind().permits() + other.want.kind().permits() <= want.kind().capacity();
+    }
+
     /** Returns whether the wait time may have ended by the faster clock of the server. */
     boolean mayHaveEnded(long now) {
       return untilNanos < now + driftNanos(untilNanos - sinceNanos) + ON_THE_WAY_NANOS;
@@ -273,6 +280,11 @@ final class Judge {
           && sinceNanos < next.sinceNanos
           && mayHaveEnded(now);
     }
+  }
+
+  /** Returns for how long a waiter may not know of its grant, in a schedule without faults. */
+  private long pollNanos() {
+    return schedule.isServerless() ? POLL_NANOS : 0;
   }
 
   /** Returns how far two clocks may have drifted apart after the given time. */
@@ -312,7 +324,9 @@ final class Judge {
           && Stream.of(waiting, justTimedOut)
               .flatMap(List::stream)
               .noneMatch(head -> head.isEndingBefore(earlier, now))) {
-        timeline.after(ON_THE_WAY_NANOS, () -> overtaken(earlier, request));
+        // Requests that are granted together can learn of that in any order.
+        long lateNanos = earlier.fitsBeside(request) ? pollNanos() : 0;
+        timeline.after(ON_THE_WAY_NANOS + lateNanos, () -> overtaken(earlier, request));
       }
     }
   }
@@ -336,7 +350,7 @@ final class Judge {
 
   private void refusedAlthoughFree(Waiting request, long servedUntil) {
     long freeSince = Math.max(request.sinceNanos(), mutexFreeSinceNanos);
-    if (servedUntil - freeSince > 2 * ON_THE_WAY_NANOS) {
+    if (servedUntil - freeSince > 2 * ON_THE_WAY_NANOS + pollNanos()) {
       violate(
           Violation.Invariant.NO_LOCK_STUCK,
           "%s was not granted a mutex that is free".formatted(request.client()));

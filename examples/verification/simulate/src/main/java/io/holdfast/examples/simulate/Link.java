@@ -36,6 +36,7 @@ final class Link implements RedisNode {
   private final int number;
   private final long replyNanos;
   private final long requestNanos;
+  private final boolean hasTracking;
   private final List<Runnable> onConnected = new ArrayList<>();
   private final ArrayDeque<Exchange<?>> unanswered = new ArrayDeque<>();
   private final ArrayDeque<Runnable> heldRequests = new ArrayDeque<>();
@@ -70,6 +71,7 @@ final class Link implements RedisNode {
     this.trace = world.trace();
     this.replyNanos = world.schedule().replyNanos();
     this.requestNanos = world.schedule().requestNanos();
+    this.hasTracking = world.schedule().hasTracking();
     this.number = number;
     this.random = random;
     this.connected = master.isServing();
@@ -221,7 +223,7 @@ final class Link implements RedisNode {
   @Override
   public boolean watch(Consumer<@Nullable String> changes) {
     onChanged = changes;
-    return true;
+    return hasTracking;
   }
 
   @Override

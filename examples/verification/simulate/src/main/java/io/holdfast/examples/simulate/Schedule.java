@@ -18,8 +18,15 @@ import java.util.stream.IntStream;
  * @param scale the factor for all durations except network delays
  * @param slowReplies whether requests arrive much faster than replies
  * @param faults in the order of time
+ * @param isServerless whether the scripts of its only server can run neither TIME nor PUBLISH
  */
-record Schedule(long seed, Kind kind, int scale, boolean slowReplies, List<Planned> faults) {
+record Schedule(
+    long seed,
+    Kind kind,
+    int scale,
+    boolean slowReplies,
+    List<Planned> faults,
+    boolean isServerless) {
 
   private static final int QUORUM = 5;
   static final int CLIENTS = 4;
@@ -37,6 +44,10 @@ record Schedule(long seed, Kind kind, int scale, boolean slowReplies, List<Plann
   // A lease of 12 s, which outlasts a pause of several request timeouts.
   private static final int LONGEST = 200;
   private static final Duration LEASE_TIME = Duration.ofMillis(60);
+
+  Schedule(long seed, Kind kind, int scale, boolean slowReplies, List<Planned> faults) {
+    this(seed, kind, scale, slowReplies, faults, false);
+  }
 
   /** The kinds of schedules, by their faults. */
   enum Kind {
@@ -240,6 +251,19 @@ record Schedule(long seed, Kind kind, int scale, boolean slowReplies, List<Plann
     return new Schedule(seed, kind, scale, false, List.copyOf(faults)).withClientTrouble(random);
   }
 
+  /** Returns the schedule of a seed, for one server without TIME and without messages. */
+  static Schedule ofServerless(long seed) {
+    Schedule usual = ofOneServer(seed);
+    // A short lease could expire between two polls, and its waiter would then lose its turn.
+    int scale = usual.kind == Kind.ONE_SERVER_CALM ? MEDIUM : usual.scale;
+    return new Schedule(seed, usual.kind, scale, false, usual.faults, true);
+  }
+
+  /** Returns whether the server reports changed keys. Half of those without TIME do not. */
+  boolean hasTracking() {
+    return !isServerless || seed % 2 == 0 || kind == Kind.ONE_SERVER_DELETED;
+  }
+
   /**
    * Gives some schedules errors in timers or silent subscriptions instead of a quarter of their
    * faults. A few get a burst of timeouts and nothing else, because nothing may go wrong then.
@@ -438,6 +462,6 @@ record Schedule(long seed, Kind kind, int scale, boolean slowReplies, List<Plann
 
   /** Returns a copy without some of its faults. */
   Schedule with(List<Planned> fewer) {
-    return new Schedule(seed, kind, scale, slowReplies, List.copyOf(fewer));
+    return new Schedule(seed, kind, scale, slowReplies, List.copyOf(fewer), isServerless);
   }
 }

@@ -1,6 +1,7 @@
 package io.holdfast.examples.simulate;
 
 import static io.holdfast.server.engine.command.CommandFlag.LOADING;
+import static io.holdfast.server.engine.command.CommandFlag.NOSCRIPT;
 import static io.holdfast.server.engine.command.CommandFlag.PUBSUB;
 import static io.holdfast.server.engine.command.CommandFlag.STALE;
 import static io.holdfast.server.engine.command.CommandSpec.command;
@@ -44,16 +45,22 @@ final class ServerScripts implements Scripts {
   private final Map<Long, Session> connections = new HashMap<>();
   private Publisher caller = NO_CALLER;
 
-  ServerScripts() {
+  /**
+   * Creates a server.
+   *
+   * @param isServerless whether its scripts can run neither TIME nor PUBLISH
+   */
+  ServerScripts(boolean isServerless) {
     CommandTable commands =
         new CommandTable()
             .add(StringCommandGroup.specs())
             .add(SortedSetCommandGroup.specs())
             .add(GenericCommandGroup.specs())
             .add(ConnectionCommandGroup.specs())
-            .add(messages());
+            .add(messages(isServerless));
     ServerConfig config = new ServerConfig();
     config.load("protected-mode", "no"); // Its clients have no loopback addresses.
+    config.load("holdfast-script-refuses", isServerless ? "time" : "");
     engine = new Engine(host, config, commands);
     commands.add(new ClientCommandGroup(engine)).add(new ServerCommandGroup(engine, () -> {}));
     commands.add(new ScriptCommandGroup(engine));
@@ -61,10 +68,10 @@ final class ServerScripts implements Scripts {
   }
 
   /** Messages go over the simulated links, which can lose them. */
-  private List<CommandSpec> messages() {
+  private List<CommandSpec> messages(boolean isServerless) {
     return List.of(
         command("publish", 3)
-            .flags(PUBSUB, LOADING, STALE)
+            .flags(PUBSUB, LOADING, isServerless ? NOSCRIPT : STALE)
             .handler(
                 call ->
                     call.reply()

@@ -3,8 +3,14 @@ package io.holdfast.examples.simulate;
 import io.holdfast.lock.Lease;
 import io.holdfast.lock.LockClient;
 import io.holdfast.lock.LockOptions;
+import io.holdfast.lock.engine.DefaultLockClient;
 import io.holdfast.lock.redis.RedisLocks;
 import io.holdfast.lock.redis.RedisNode;
+import io.holdfast.lock.redis.internal.protocol.RedisBackend;
+import io.holdfast.lock.redis.internal.script.RedisKeys;
+import io.holdfast.lock.redis.internal.script.RedisNodeAdapter;
+import io.holdfast.lock.redis.internal.script.ServerProfile;
+import io.holdfast.lock.redis.internal.script.ServerProfile.KeyRule;
 import io.holdfast.lock.redlock.RedLocks;
 import io.holdfast.lock.spi.BackendException;
 import java.time.Duration;
@@ -63,7 +69,9 @@ final class World {
               timeline,
               clock(),
               String.valueOf((char) ('A' + i)),
-              schedule.kind().isOneServer() ? ServerScripts::new : QuorumScripts::new));
+              schedule.kind().isOneServer()
+                  ? () -> new ServerScripts(schedule.isServerless())
+                  : QuorumScripts::new));
     }
     for (int i = 0; i < Schedule.CLIENTS; i++) {
       workers.add(worker());
@@ -118,6 +126,9 @@ final class World {
 
   private LockClient client(String name, List<Link> links, Machine machine) {
     LockOptions options = LockOptions.builder().leaseTime(schedule.leaseTime()).build();
+    if (schedule.isServerless()) {
+      return serverlessClient(name, links.get(0), machine, options);
+    }
     if (schedule.kind().isOneServer()) {
       return RedisLocks.builder()
           .keyPrefix(KEY_PREFIX)
@@ -132,6 +143,18 @@ final class World {
       quorum.nodeTimeout(Duration.ofNanos(schedule.nodeTimeoutNanos()));
     }
     return quorum.build(List.<RedisNode>copyOf(links), machine);
+  }
+
+  /** Gives the client the profile that {@code connect()} would find, because probing blocks. */
+  private LockClient serverlessClient(
+      String name, Link link, Machine machine, LockOptions options) {
+    Duration timeout = schedule.requestTimeout();
+    RedisNodeAdapter node =
+        new RedisNodeAdapter(link, KEY_PREFIX + ":inbox:" + name, machine, timeout);
+    RedisKeys keys = new RedisKeys(KEY_PREFIX, new ServerProfile(KeyRule.DECLARED, false, false));
+    RedisBackend backend = new RedisBackend(node, node, keys, machine, name, timeout, () -> {});
+    backend.listen();
+    return DefaultLockClient.create(backend, options, machine);
   }
 
   /** Runs the schedule and returns its result. */

@@ -22,6 +22,7 @@ class SimulationIT {
   private static final long FRESH_SEEDS = 1_000_000_000_000L;
   private static final long FIXED_SCHEDULES = 3_000;
   private static final long FIXED_ON_ONE_SERVER = 600;
+  private static final long FIXED_ON_SERVERLESS = 120;
   private static final long FEW = 6;
 
   private final long schedules =
@@ -67,6 +68,17 @@ class SimulationIT {
     long count = Math.max(FIXED_ON_ONE_SERVER, schedules / 25);
 
     Simulation.Total total = run(count, Schedule::ofOneServer);
+
+    assertThat(total.failedSeeds()).as("seeds with broken promises").isEmpty();
+    assertThat(total.granted()).isGreaterThan(count);
+  }
+
+  @Test
+  @Tag("ci")
+  void allKindsOfLocks_withoutTimeAndMessages_haveNoViolations() {
+    long count = Math.max(FIXED_ON_SERVERLESS, schedules / 25);
+
+    Simulation.Total total = run(count, Schedule::ofServerless);
 
     assertThat(total.failedSeeds()).as("seeds with broken promises").isEmpty();
     assertThat(total.granted()).isGreaterThan(count);
