@@ -26,6 +26,13 @@ final class DisabledAnnotationWarning implements SmartInitializingSingleton {
     this.isSwitchedOn = isSwitchedOn;
   }
 
+  /** Names no beans, because a starter that is switched off must not inspect the application. */
+  static void warnOfDisabledLocks() {
+    LOG.warn(
+        "holdfast.lock.enabled=false, so annotated methods run without their locks, and jobs run on"
+            + " every instance");
+  }
+
   @Override
   public void afterSingletonsInstantiated() {
     if (beans.getBeanNamesForType(LockAdvisor.class, true, false).length > 0) {

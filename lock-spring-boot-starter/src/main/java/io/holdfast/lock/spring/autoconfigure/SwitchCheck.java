@@ -126,6 +126,8 @@ final class SwitchCheck implements BeanFactoryPostProcessor, EnvironmentAware {
           checked.subject(),
           wasOn ? "on" : "off",
           explainLateSetting("with %s=%s".formatted(property, !wasOn)));
+    } else if (!wasOn && checked == Switch.LOCKS) {
+      DisabledAnnotationWarning.warnOfDisabledLocks();
     }
   }
 

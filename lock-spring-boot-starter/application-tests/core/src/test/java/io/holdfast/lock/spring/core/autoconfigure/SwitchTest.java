@@ -61,6 +61,21 @@ class SwitchTest extends LockFixture {
     assertThat(output).doesNotContain("SwitchCheck");
   }
 
+  @Test
+  void locksOff_areNamedInOneLine(CapturedOutput output) {
+    with(bare(), "enabled", "false").run(context -> assertThat(context).hasNotFailed());
+    assertThat(output.getAll().lines().filter(line -> line.contains("holdfast.lock.enabled")))
+        .singleElement()
+        .asString()
+        .contains("WARN", "enabled=false, so annotated methods run without their locks");
+  }
+
+  @Test
+  void locksOn_areNotNamed(CapturedOutput output) {
+    with(application(), "enabled", "true").run(context -> assertThat(context).hasNotFailed());
+    assertThat(output).doesNotContain("holdfast.lock.enabled");
+  }
+
   /** To find a bean by type, Spring creates such a factory, even before it can inject fields. */
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
