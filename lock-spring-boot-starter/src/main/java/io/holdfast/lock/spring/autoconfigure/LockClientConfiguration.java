@@ -7,7 +7,12 @@ import io.holdfast.lock.spring.internal.settings.ConditionalOnSwitch;
 import io.holdfast.lock.spring.internal.settings.EarlyConfiguration;
 import io.holdfast.lock.spring.internal.settings.Switch;
 import io.lettuce.core.RedisCredentialsProvider;
+import java.lang.reflect.Method;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.annotation.Qualifier;
 import org.springframework.beans.factory.config.BeanDefinition;
@@ -22,6 +27,8 @@ import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.ImportRuntimeHints;
 import org.springframework.context.annotation.Role;
 import org.springframework.core.env.Environment;
+import org.springframework.util.ClassUtils;
+import org.springframework.util.ReflectionUtils;
 
 /** The lock client, its properties and its checks. */
 @Configuration(proxyBeanMethods = false)
@@ -42,6 +49,9 @@ import org.springframework.core.env.Environment;
 })
 @SuppressWarnings("deprecation") // Lettuce 6 has only RedisCredentialsProvider.
 class LockClientConfiguration extends EarlyConfiguration {
+
+  private static final Logger LOG = LoggerFactory.getLogger(LockClientConfiguration.class);
+  private static final String CREDENTIALS = "lockRedisCredentials";
 
   @Bean
   @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
@@ -86,7 +96,7 @@ class LockClientConfiguration extends EarlyConfiguration {
   LockClientFactory holdfastLockClientFactory(
       LockProperties properties,
       ObjectProvider<LockClientBuilderCustomizer> instrumentation,
-      @Qualifier("lockRedisCredentials") ObjectProvider<RedisCredentialsProvider> credentials,
+      @Qualifier(CREDENTIALS) ObjectProvider<RedisCredentialsProvider> credentials,
       Environment environment,
       ConfigurableListableBeanFactory beans) {
     PropertyCheck.check(properties, environment, beans);
@@ -98,6 +108,27 @@ class LockClientConfiguration extends EarlyConfiguration {
             : DefaultOwnerName.of(environment.getProperty("spring.application.name")),
         Binder.get(environment).bind("holdfast.lock.key-prefix", String.class).isBound(),
         instrumentation.getIfAvailable(() -> LockClientBuilderCustomizer.NONE),
-        credentials.getIfAvailable());
+        credentials.getIfAvailable(() -> adaptCredentials(beans)));
+  }
+
+  /**
+   * Converts a bean that has only the supertype {@code CredentialsProvider} of Lettuce 7.9. Uses
+   * reflection, because the starter is compiled against Lettuce 6.
+   */
+  private static @Nullable RedisCredentialsProvider adaptCredentials(BeanFactory beans) {
+    Class<RedisCredentialsProvider> type = RedisCredentialsProvider.class;
+    if (!beans.containsBean(CREDENTIALS) || beans.isTypeMatch(CREDENTIALS, type)) {
+      return null;
+    }
+    Object bean = beans.getBean(CREDENTIALS);
+    Method adapt = ClassUtils.getMethodIfAvailable(type, "adapt", (Class<?>[]) null);
+    if (adapt != null && adapt.getParameterTypes()[0].isInstance(bean)) {
+      return type.cast(ReflectionUtils.invokeMethod(adapt, null, bean));
+    }
+    LOG.warn(
+        "Locks do not use the bean {}, because it is a {}. Make it a RedisCredentialsProvider",
+        CREDENTIALS,
+        bean.getClass().getName());
+    return null;
   }
 }

@@ -44,6 +44,7 @@ final class LockRuntimeHints implements RuntimeHintsRegistrar {
         "createClient");
     List<String> withPublicMethods = new ArrayList<>(ScheduledDurations.TYPES);
     withPublicMethods.addAll(RedissonAddresses.TYPES);
+    withPublicMethods.add("io.lettuce.core.RedisCredentialsProvider");
     for (String details : BootRedisDetails.TYPES) {
       for (String part : List.of("", "$Standalone", "$Sentinel", "$Cluster", "$Node")) {
         withPublicMethods.add(details + part);

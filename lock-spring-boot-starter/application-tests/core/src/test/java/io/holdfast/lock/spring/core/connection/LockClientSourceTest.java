@@ -21,8 +21,11 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Lock;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
@@ -127,6 +130,27 @@ class LockClientSourceTest extends LockFixture {
                 }
               });
     }
+  }
+
+  @Test
+  @ExtendWith(OutputCaptureExtension.class)
+  void credentialsBean_ofAnotherType_isNamed_withoutItsValue(CapturedOutput output) {
+    application()
+        .withBean("lockRedisCredentials", String.class, () -> "secret")
+        .run(context -> assertHoldsOnServer(context.getBean(LockClient.class), "source:other"));
+    assertThat(output)
+        .containsOnlyOnce("Locks do not use the bean lockRedisCredentials")
+        .contains("java.lang.String")
+        .doesNotContain("secret");
+  }
+
+  @Test
+  @ExtendWith(OutputCaptureExtension.class)
+  void credentialsBean_thatIsNull_isNotNamed(CapturedOutput output) {
+    application()
+        .withBean("lockRedisCredentials", RedisCredentialsProvider.class, () -> null)
+        .run(context -> assertHoldsOnServer(context.getBean(LockClient.class), "source:null"));
+    assertThat(output).doesNotContain("lockRedisCredentials");
   }
 
   @Test
