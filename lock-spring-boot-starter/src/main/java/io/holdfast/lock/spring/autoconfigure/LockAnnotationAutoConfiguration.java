@@ -48,7 +48,7 @@ public class LockAnnotationAutoConfiguration {
      * Each context has its own, also below a parent with locks: keys, handlers, clients and
      * placeholders belong to the context of the locked bean.
      */
-    @Bean
+    @Bean("holdfastLockAdvisor") // UnusedPropertyCheck needs this name, also with a generator.
     @ConditionalOnMissingBean(search = SearchStrategy.CURRENT)
     @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
     LockAdvisor holdfastLockAdvisor() {

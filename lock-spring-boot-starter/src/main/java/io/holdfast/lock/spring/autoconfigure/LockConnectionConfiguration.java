@@ -15,11 +15,14 @@ import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.core.type.AnnotatedTypeMetadata;
 
-/** Connection details from properties. */
+/**
+ * Connection details from properties. {@link UnusedPropertyCheck} recognizes these beans by name.
+ * The names are explicit, because an application's generator can replace the name of a method.
+ */
 @Configuration(proxyBeanMethods = false)
 class LockConnectionConfiguration {
 
-  @Bean
+  @Bean("holdfastLockRedisConnectionDetails")
   @Conditional(OnRedisCondition.class)
   @ConditionalOnMissingBean(LockRedisConnectionDetails.class)
   LockRedisConnectionDetails holdfastLockRedisConnectionDetails(
@@ -27,7 +30,7 @@ class LockConnectionConfiguration {
     return PropertiesConnectionDetails.redis(properties.redis(), bundles.getIfAvailable());
   }
 
-  @Bean
+  @Bean("holdfastRedLockConnectionDetails")
   @Conditional(OnRedlockNodesCondition.class)
   @ConditionalOnMissingBean(RedLockConnectionDetails.class)
   RedLockConnectionDetails holdfastRedLockConnectionDetails(

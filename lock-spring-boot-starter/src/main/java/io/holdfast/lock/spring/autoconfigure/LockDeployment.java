@@ -62,29 +62,28 @@ enum LockDeployment {
    */
   static Optional<LockDeployment> inUse(
       ConfigurableListableBeanFactory beans, LockDeployment requested) {
-    if (isActive(EmbeddedLockConfiguration.class, beans)) {
+    if (hasBean(EmbeddedLockConfiguration.class, beans)) {
       return Optional.of(EMBEDDED);
     }
-    if (isActive(RedLockConfiguration.class, beans)) {
+    if (hasBean(RedLockConfiguration.class, beans)) {
       return Optional.of(QUORUM);
     }
-    if (isActive(DedicatedRedisLockConfiguration.class, beans)) {
+    if (hasBean(DedicatedRedisLockConfiguration.class, beans)) {
       return Optional.of(SEPARATE_REDIS);
     }
-    if (isActive(ApplicationRedisLockConfiguration.class, beans)) {
+    if (hasBean(ApplicationRedisLockConfiguration.class, beans)) {
       return Optional.of(APPLICATION_REDIS);
     }
-    if (isActive(FallbackLockConfiguration.class, beans)) {
+    if (hasBean(FallbackLockConfiguration.class, beans)) {
       return Optional.of(requested).filter(found -> found != APPLICATION_REDIS);
     }
     boolean hasOwnClient =
-        beans.getBeanNamesForType(LockClient.class, true, false).length > 0
-            && !beans.containsBeanDefinition("noOpLockClient");
+        hasBean(LockClient.class, beans) && !beans.containsBeanDefinition("noOpLockClient");
     return hasOwnClient ? Optional.of(OWN_CLIENT) : Optional.empty();
   }
 
-  /** The bean of an imported configuration has the name of its class. */
-  private static boolean isActive(Class<?> configuration, ConfigurableListableBeanFactory beans) {
-    return beans.containsBeanDefinition(configuration.getName());
+  /** Searches by type, because an application's generator may have named the bean. */
+  private static boolean hasBean(Class<?> type, ConfigurableListableBeanFactory beans) {
+    return beans.getBeanNamesForType(type, true, /* allowEagerInit= */ false).length > 0;
   }
 }

@@ -13,7 +13,7 @@ import org.springframework.context.annotation.Primary;
 @AutoConfiguration(before = LockAutoConfiguration.class)
 class NoOpLockAutoConfiguration {
 
-  @Bean
+  @Bean("noOpLockClient") // LockDeployment needs this name, also with a generator.
   @Primary
   LockClient noOpLockClient() {
     return DefaultLockClient.create(
