@@ -85,6 +85,8 @@ class OwnClassPathTest extends LockFixture {
               "BootVersionCheck",
               "LockSetupException",
               "LockClientConfiguration",
+              "DisabledAnnotationWarning",
+              "EarlyConfiguration",
               "ConditionalOnSwitch",
               "OnSwitchCondition",
               "Switch",
