@@ -10,10 +10,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.cache.CacheManager;
+import org.springframework.cache.support.CompositeCacheManager;
 import org.springframework.util.ReflectionUtils;
 
 /**
@@ -76,10 +76,6 @@ public final class CacheCheck {
       return false;
     }
     Class<?> type = value.getClass();
-    // Another collection may be a lazy proxy, which would create beans.
-    if (value instanceof Collection<?> several && type.getName().startsWith("java.util.")) {
-      return Stream.of(several.toArray()).anyMatch(each -> writesInBackground(each, seen));
-    }
     if (type.getName().equals("org.springframework.data.redis.cache.DefaultRedisCacheWriter")) {
       Method method = ReflectionUtils.findMethod(type, "writeAsynchronously");
       return method != null
@@ -90,8 +86,17 @@ public final class CacheCheck {
     if (value instanceof CacheManager) {
       parts.add(AopProxyUtils.getSingletonTarget(value));
       ReflectionUtils.doWithFields(
-          type, field -> parts.add(field.get(value)), Field::trySetAccessible);
+          type, field -> parts.addAll(partsIn(field, value)), Field::trySetAccessible);
     }
     return parts.stream().anyMatch(part -> writesInBackground(part, seen));
+  }
+
+  /** Reads no collection of the application, which may be large, remote or a lazy proxy. */
+  private static Collection<?> partsIn(Field field, Object manager) throws IllegalAccessException {
+    Object value = field.get(manager);
+    return field.getDeclaringClass() == CompositeCacheManager.class
+            && value instanceof Collection<?> managers
+        ? managers
+        : Collections.singleton(value);
   }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.lock.spring.DistributedLock;
 import io.holdfast.lock.spring.core.LockFixture;
+import java.util.Collections;
 import java.util.List;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -21,6 +22,7 @@ import org.springframework.cache.CacheManager;
 import org.springframework.cache.concurrent.ConcurrentMapCacheManager;
 import org.springframework.cache.support.CompositeCacheManager;
 import org.springframework.cache.transaction.TransactionAwareCacheManagerProxy;
+import org.springframework.context.annotation.Lazy;
 import org.springframework.data.redis.cache.RedisCacheManager;
 import org.springframework.data.redis.connection.RedisStandaloneConfiguration;
 import org.springframework.data.redis.connection.jedis.JedisConnectionFactory;
@@ -55,6 +57,15 @@ class RedisCacheTest extends LockFixture {
   }
 
   record CacheUser(CacheManager manager) {}
+
+  static class TenantManager extends ConcurrentMapCacheManager {
+
+    final List<CacheManager> tenants;
+
+    TenantManager(@Lazy List<CacheManager> tenants) {
+      this.tenants = Collections.unmodifiableList(tenants);
+    }
+  }
 
   private final ApplicationContextRunner locked =
       application().withBean(Service.class).withPropertyValues("holdfast.lock.mistakes=fail");
@@ -125,6 +136,15 @@ class RedisCacheTest extends LockFixture {
             });
 
     assertThat(warnings(log)).isEqualTo(EXPECTED);
+  }
+
+  @Test
+  void collectionOfAnApplicationsManager_isNotRead() {
+    locked
+        .withBean(TenantManager.class)
+        .withBean(
+            "lazy", CacheManager.class, RedisCacheTest::redisCache, bean -> bean.setLazyInit(true))
+        .run(context -> assertThat(context.getBeanFactory().containsSingleton("lazy")).isFalse());
   }
 
   @Test
