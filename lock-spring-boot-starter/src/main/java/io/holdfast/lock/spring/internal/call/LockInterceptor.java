@@ -103,10 +103,10 @@ public final class LockInterceptor implements MethodInterceptor {
         WebRequestLease.closeWithRequest(lease, operation.method());
         isClosedLater = true;
       } else {
-        if (result != null) {
-          UnlockedWork.checkBeanMethod(operation.method(), result.getClass(), mistakes);
-          requireFinished(result, operation.method());
+        if (result != null && operation.isBeanMethod()) {
+          UnlockedWork.checkBeanMethod(operation.method(), result.getClass(), mistakes.get());
         }
+        requireFinished(result, operation.method());
         requireNoLoss(lease);
       }
       return result;
@@ -157,8 +157,8 @@ public final class LockInterceptor implements MethodInterceptor {
   }
 
   /** The declared type of a generic method does not say what it returns. */
-  private void requireFinished(Object result, LockedMethod method) {
-    if (method.returnType() != Object.class) {
+  private void requireFinished(@Nullable Object result, LockedMethod method) {
+    if (result == null || method.returnType() != Object.class) {
       return;
     }
     Class<?> unsupported = DeferredWork.unsupported(result.getClass());

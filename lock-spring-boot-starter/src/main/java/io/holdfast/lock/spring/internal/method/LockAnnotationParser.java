@@ -19,6 +19,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.config.ConfigurableBeanFactory;
 import org.springframework.boot.convert.DurationStyle;
+import org.springframework.context.annotation.Bean;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.core.annotation.AnnotationUtils;
 import org.springframework.scheduling.annotation.Async;
@@ -101,7 +102,8 @@ public final class LockAnnotationParser {
         declared.interruptOnLoss(),
         fenced(declared, executionModel, locked),
         flag("failOnLoss", declared.failOnLoss(), settings.failOnLoss(), locked),
-        DeclaredTransaction.of(locked));
+        DeclaredTransaction.of(locked),
+        AnnotatedElementUtils.hasAnnotation(locked.method(), Bean.class));
   }
 
   /** Returns the value of an attribute that is an array so that it can be left out. */

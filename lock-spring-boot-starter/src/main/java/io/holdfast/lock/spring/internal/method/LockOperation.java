@@ -33,6 +33,7 @@ import org.springframework.aop.ProxyMethodInvocation;
  * @param fenced whether database transactions within the method check the fencing token
  * @param failOnLoss whether a known loss of its lease rolls back and fails the call
  * @param transaction what the method declares about its transaction
+ * @param isBeanMethod whether the method has the annotation {@code @Bean}
  */
 public record LockOperation(
     LockedMethod method,
@@ -50,7 +51,8 @@ public record LockOperation(
     boolean interruptOnLoss,
     boolean fenced,
     boolean failOnLoss,
-    DeclaredTransaction transaction) {
+    DeclaredTransaction transaction,
+    boolean isBeanMethod) {
 
   /** Returns whether only one call at a time can hold its lock. */
   public boolean isExclusive() {
@@ -74,7 +76,8 @@ public record LockOperation(
         interruptOnLoss,
         fenced,
         failOnLoss,
-        transaction);
+        transaction,
+        isBeanMethod);
   }
 
   /**

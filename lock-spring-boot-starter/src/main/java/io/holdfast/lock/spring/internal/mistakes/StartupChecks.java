@@ -38,7 +38,9 @@ public final class StartupChecks {
           }
         });
     for (LockOperation each : all) {
-      UnlockedWork.checkBeanMethod(each.method(), each.method().returnType(), () -> mistakes);
+      if (each.isBeanMethod()) {
+        UnlockedWork.checkBeanMethod(each.method(), each.method().returnType(), mistakes);
+      }
     }
     mistakes.search(() -> NameConflicts.find(all)).ifPresent(found::addAll);
     mistakes.report(found);

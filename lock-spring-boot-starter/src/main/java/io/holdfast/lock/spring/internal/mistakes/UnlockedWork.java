@@ -4,19 +4,15 @@ import io.holdfast.lock.spring.internal.method.BatchKey;
 import io.holdfast.lock.spring.internal.method.LockedMethod;
 import java.util.List;
 import java.util.function.Consumer;
-import java.util.function.Function;
-import java.util.function.Supplier;
 import org.springframework.boot.ApplicationRunner;
 import org.springframework.boot.CommandLineRunner;
-import org.springframework.context.annotation.Bean;
-import org.springframework.core.annotation.AnnotatedElementUtils;
 
 /** Warns of annotations that take a lock, but do not protect the work that they are meant for. */
 public final class UnlockedWork {
 
-  /** Not every functional interface, because many classes implement one, even {@code Instant}. */
+  /** Not every functional interface: {@code Instant} has one, and a lookup table is a function. */
   private static final List<Class<?>> CALLBACKS =
-      List.of(ApplicationRunner.class, CommandLineRunner.class, Consumer.class, Function.class);
+      List.of(ApplicationRunner.class, CommandLineRunner.class, Consumer.class);
 
   private UnlockedWork() {}
 
@@ -25,15 +21,14 @@ public final class UnlockedWork {
    *
    * @param result the declared return type, or the class of an object that the method has returned
    */
-  public static void checkBeanMethod(
-      LockedMethod locked, Class<?> result, Supplier<Mistakes> mistakes) {
-    if (isCallback(result) && AnnotatedElementUtils.hasAnnotation(locked.method(), Bean.class)) {
+  public static void checkBeanMethod(LockedMethod locked, Class<?> result, Mistakes mistakes) {
+    if (mistakes.search(() -> isCallback(result)).orElse(false)) {
       String problem =
           "%s is a @Bean method, so it holds its lock only while it creates the bean. The lambda or callback that it returns runs without the lock"
               .formatted(locked);
       String fix =
           "Move the work and the annotation to another bean, and call it from the callback";
-      mistakes.get().warn(new Finding("locked-bean-method", locked.toString(), problem, fix));
+      mistakes.warn(new Finding("locked-bean-method", locked.toString(), problem, fix));
     }
   }
 
@@ -41,7 +36,7 @@ public final class UnlockedWork {
   private static boolean isCallback(Class<?> type) {
     return type.isSynthetic()
         || (type.getSuperclass() == Object.class && type.isAnonymousClass())
-        || type.isAnnotationPresent(FunctionalInterface.class)
+        || (type.isInterface() && type.isAnnotationPresent(FunctionalInterface.class))
         || CALLBACKS.stream().anyMatch(callback -> callback.isAssignableFrom(type));
   }
 

@@ -34,7 +34,8 @@ class SharedLeaseTest {
           false,
           false,
           false,
-          null);
+          null,
+          false);
 
   /** The listeners of the lease. */
   private final List<Consumer<LeaseLostException>> listeners = new ArrayList<>();

@@ -5,9 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.holdfast.lock.spring.DistributedLock;
 import io.holdfast.lock.spring.LockAssert;
 import io.holdfast.lock.spring.core.LockFixture;
+import java.lang.annotation.Retention;
+import java.lang.annotation.RetentionPolicy;
 import java.time.Instant;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -21,6 +24,7 @@ import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Lazy;
+import org.springframework.core.OverridingClassLoader;
 
 /** A locked {@code @Bean} method holds its lock only while it creates the bean. */
 @ExtendWith(OutputCaptureExtension.class)
@@ -34,6 +38,25 @@ class BeanMethodTest extends LockFixture {
   }
 
   record LoadedCatalog(int size) implements Catalog {}
+
+  record Prices(int price) implements Function<String, Integer> {
+    @Override
+    public Integer apply(String article) {
+      return price;
+    }
+  }
+
+  enum Visibility {
+    PUBLIC
+  }
+
+  @Retention(RetentionPolicy.RUNTIME)
+  @interface Published {
+    Visibility value();
+  }
+
+  @Published(Visibility.PUBLIC)
+  public static class Report {}
 
   static class Importer implements ApplicationRunner {
     @Override
@@ -104,6 +127,14 @@ class BeanMethodTest extends LockFixture {
       return Instant.EPOCH;
     }
 
+    /** A lookup table can be a function, as Guava's {@code LoadingCache} is. */
+    @Bean
+    @DistributedLock("a")
+    Prices prices() {
+      LockAssert.assertHeld();
+      return new Prices(1);
+    }
+
     @Bean
     CommandLineRunner runner(Service service) {
       return arguments -> service.load();
@@ -114,6 +145,11 @@ class BeanMethodTest extends LockFixture {
     @DistributedLock("a")
     public Catalog load() {
       return () -> 1;
+    }
+
+    @DistributedLock("a")
+    public Object echo(Object result) {
+      return result;
     }
   }
 
@@ -148,5 +184,32 @@ class BeanMethodTest extends LockFixture {
         .run(context -> context.getBean(CommandLineRunner.class).run());
 
     assertThat(log).doesNotContain(WARNING);
+  }
+
+  @Test
+  void resultWhoseAnnotationNeedsAMissingClass_isReturnedWithoutAWarning(CapturedOutput log)
+      throws ReflectiveOperationException {
+    ClassLoader withoutVisibility =
+        new OverridingClassLoader(getClass().getClassLoader()) {
+          @Override
+          protected boolean isEligibleForOverriding(String name) {
+            return name.startsWith(BeanMethodTest.class.getName());
+          }
+
+          @Override
+          protected Class<?> loadClassForOverriding(String name) throws ClassNotFoundException {
+            if (name.equals(Visibility.class.getName())) {
+              throw new ClassNotFoundException(name);
+            }
+            return super.loadClassForOverriding(name);
+          }
+        };
+    Object report =
+        withoutVisibility.loadClass(Report.class.getName()).getConstructor().newInstance();
+
+    failing(Service.class)
+        .run(context -> assertThat(context.getBean(Service.class).echo(report)).isSameAs(report));
+
+    assertThat(log).doesNotContain("Mistakes");
   }
 }
