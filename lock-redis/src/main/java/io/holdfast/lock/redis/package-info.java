@@ -7,12 +7,13 @@
  * only means that another package uses the type:
  *
  * <pre>
- * startup ---&gt; failover ---&gt; connection ---&gt; script
- *    |                                         ^
- *    +-------&gt; protocol ---&gt; admin ------------+
+ * startup ---&gt; failover ---&gt; address ---&gt; connection ---&gt; script
+ *    |                                                      ^
+ *    +-------&gt; protocol ---&gt; admin -------------------------+
  *
  * startup     connects a client: options, threads, and checks of the server
  * failover    finds the master, and replaces the connections to it
+ * address     looks up host names, and chooses among their addresses
  * connection  one open Lettuce connection: commands, timeouts, failures
  * protocol    acquires, renews and releases locks
  * admin       lists, inspects and force-releases locks

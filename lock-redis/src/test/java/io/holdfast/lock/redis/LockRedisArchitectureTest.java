@@ -25,7 +25,9 @@ class LockRedisArchitectureTest {
 
   private static final String API = "io.holdfast.lock.redis";
 
-  private static final String[] REAL_CONNECTIONS = {"..startup", "..failover", "..connection"};
+  private static final String[] REAL_CONNECTIONS = {
+    "..startup", "..failover", "..address", "..connection"
+  };
 
   /** The public types that internal packages may use. The others create internal objects. */
   private static final DescribedPredicate<JavaClass> SHARED_TYPES =
@@ -51,6 +53,8 @@ class LockRedisArchitectureTest {
           .definedBy(API + ".internal.startup")
           .layer("failover")
           .definedBy(API + ".internal.failover")
+          .layer("address")
+          .definedBy(API + ".internal.address")
           .layer("connection")
           .definedBy(API + ".internal.connection")
           .layer("protocol")
@@ -64,7 +68,9 @@ class LockRedisArchitectureTest {
           .whereLayer("entry points")
           .mayNotBeAccessedByAnyLayer()
           .whereLayer("failover")
-          .mayOnlyAccessLayers("connection", "script", "shared types")
+          .mayOnlyAccessLayers("address", "connection", "script", "shared types")
+          .whereLayer("address")
+          .mayOnlyAccessLayers("connection", "script")
           .whereLayer("connection")
           .mayOnlyAccessLayers("script", "shared types")
           .whereLayer("protocol")

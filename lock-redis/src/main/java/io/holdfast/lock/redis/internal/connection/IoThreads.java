@@ -34,7 +34,7 @@ public final class IoThreads {
   }
 
   /** Returns the one that was created last. Earlier ones may have been replaced. */
-  EventExecutor last() {
+  public EventExecutor last() {
     return threads[threads.length - 1];
   }
 

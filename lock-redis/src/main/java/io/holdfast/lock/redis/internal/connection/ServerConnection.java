@@ -42,7 +42,7 @@ public final class ServerConnection extends CommandConnection {
     return server;
   }
 
-  StatefulRedisConnection<String, String> connection() {
+  public StatefulRedisConnection<String, String> connection() {
     return connection;
   }
 

@@ -1,5 +1,6 @@
 package io.holdfast.lock.redis.internal.failover;
 
+import io.holdfast.lock.redis.internal.address.AddressRace;
 import io.holdfast.lock.redis.internal.connection.Timeouts;
 import io.holdfast.lock.spi.TimeSource;
 import io.netty.util.NetUtil;

@@ -1,10 +1,11 @@
 package io.holdfast.lock.redis.internal.failover;
 
+import io.holdfast.lock.redis.internal.address.AddressChooser;
+import io.holdfast.lock.redis.internal.address.HostLookup;
+import io.holdfast.lock.redis.internal.address.HostName;
 import io.holdfast.lock.redis.internal.connection.Endpoint;
 import io.holdfast.lock.redis.internal.connection.FailureListener.Reason;
 import io.holdfast.lock.redis.internal.connection.Failures;
-import io.holdfast.lock.redis.internal.connection.HostLookup;
-import io.holdfast.lock.redis.internal.connection.HostName;
 import io.holdfast.lock.redis.internal.connection.RunningTimer;
 import io.holdfast.lock.redis.internal.connection.ServerCheck;
 import io.holdfast.lock.redis.internal.connection.Timeouts;
@@ -170,7 +171,7 @@ final class MasterHost {
       // Without a chosen address, the application's mapping may itself look up the name and block.
       Optional<HostName> name =
           destination.pinned() == null ? Optional.empty() : destination.hostName().get();
-      return name.map(HostName::lookUp).orElseGet(() -> hosts.lookUp(session.server(), address));
+      return name.map(HostName::lookUp).orElseGet(() -> hosts.lookUp(address));
     }
 
     @Override

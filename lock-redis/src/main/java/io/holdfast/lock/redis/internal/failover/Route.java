@@ -1,8 +1,8 @@
 package io.holdfast.lock.redis.internal.failover;
 
-import io.holdfast.lock.redis.internal.connection.HostName;
-import io.holdfast.lock.redis.internal.connection.JvmResolver;
-import io.holdfast.lock.redis.internal.connection.PinningClient;
+import io.holdfast.lock.redis.internal.address.HostName;
+import io.holdfast.lock.redis.internal.address.JvmResolver;
+import io.holdfast.lock.redis.internal.address.PinningClient;
 import io.holdfast.lock.redis.internal.connection.RedisAddress;
 import io.lettuce.core.RedisClient;
 import io.lettuce.core.RedisURI;

@@ -1,13 +1,14 @@
 package io.holdfast.lock.redis.internal.failover;
 
+import io.holdfast.lock.redis.internal.address.AddressRace;
+import io.holdfast.lock.redis.internal.address.HostName;
+import io.holdfast.lock.redis.internal.address.PinningClient;
 import io.holdfast.lock.redis.internal.connection.Closing;
 import io.holdfast.lock.redis.internal.connection.FailureListener.Reason;
 import io.holdfast.lock.redis.internal.connection.Failures;
 import io.holdfast.lock.redis.internal.connection.FlatOutput;
-import io.holdfast.lock.redis.internal.connection.HostName;
 import io.holdfast.lock.redis.internal.connection.KeepAlive;
 import io.holdfast.lock.redis.internal.connection.NettyTimeSource;
-import io.holdfast.lock.redis.internal.connection.PinningClient;
 import io.holdfast.lock.redis.internal.connection.Timeouts;
 import io.holdfast.lock.redis.internal.failover.SentinelRoute.MasterAddress;
 import io.holdfast.lock.spi.BackendException;

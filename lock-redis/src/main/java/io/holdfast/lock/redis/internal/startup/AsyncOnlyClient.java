@@ -1,6 +1,6 @@
 package io.holdfast.lock.redis.internal.startup;
 
-import io.holdfast.lock.redis.internal.connection.PinningClient;
+import io.holdfast.lock.redis.internal.address.PinningClient;
 import io.lettuce.core.ClientOptions;
 import io.lettuce.core.ConnectionFuture;
 import io.lettuce.core.RedisChannelWriter;

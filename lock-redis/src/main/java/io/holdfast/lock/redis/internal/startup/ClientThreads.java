@@ -1,8 +1,8 @@
 package io.holdfast.lock.redis.internal.startup;
 
-import io.holdfast.lock.redis.internal.connection.JvmResolver;
+import io.holdfast.lock.redis.internal.address.ClusterResolver;
+import io.holdfast.lock.redis.internal.address.JvmResolver;
 import io.holdfast.lock.redis.internal.connection.RunningTimer;
-import io.holdfast.lock.redis.internal.failover.ClusterResolver;
 import io.lettuce.core.AbstractRedisClient;
 import io.lettuce.core.SslOptions;
 import io.lettuce.core.event.DefaultEventPublisherOptions;

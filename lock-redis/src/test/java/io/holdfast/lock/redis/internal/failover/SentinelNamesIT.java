@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.lock.LockClient;
 import io.holdfast.lock.redis.RedisLocks;
-import io.holdfast.lock.redis.internal.connection.PinningClient;
+import io.holdfast.lock.redis.internal.address.PinningClient;
 import io.holdfast.lock.redis.testing.MovingMasterFixture;
 import io.holdfast.lock.redis.testing.RawRedis;
 import io.holdfast.server.embedded.FaultyRedis;

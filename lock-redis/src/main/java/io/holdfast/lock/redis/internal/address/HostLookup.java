@@ -1,5 +1,8 @@
-package io.holdfast.lock.redis.internal.connection;
+package io.holdfast.lock.redis.internal.address;
 
+import io.holdfast.lock.redis.internal.connection.Failures;
+import io.holdfast.lock.redis.internal.connection.IoThreads;
+import io.holdfast.lock.redis.internal.connection.ServerConnection;
 import io.lettuce.core.AbstractRedisClient;
 import io.lettuce.core.RedisChannelHandler;
 import io.lettuce.core.RedisConnectionStateListener;
@@ -52,11 +55,10 @@ public final class HostLookup implements RedisConnectionStateListener, AutoClose
   }
 
   /** Looks up the host name of an address as a new connection would, without blocking. */
-  public CompletionStage<List<InetSocketAddress>> lookUp(
-      ServerConnection server, InetSocketAddress address) {
+  public CompletionStage<List<InetSocketAddress>> lookUp(InetSocketAddress address) {
     return lookUp(
         resolvers,
-        server.ioThreads().last(),
+        IoThreads.of(client).last(),
         InetSocketAddress.createUnresolved(address.getHostString(), address.getPort()));
   }
 

@@ -1,4 +1,4 @@
-package io.holdfast.lock.redis.internal.connection;
+package io.holdfast.lock.redis.internal.address;
 
 import static java.util.concurrent.TimeUnit.MINUTES;
 import static java.util.concurrent.TimeUnit.SECONDS;

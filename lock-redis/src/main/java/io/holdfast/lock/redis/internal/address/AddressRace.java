@@ -1,4 +1,4 @@
-package io.holdfast.lock.redis.internal.failover;
+package io.holdfast.lock.redis.internal.address;
 
 import io.holdfast.lock.redis.internal.connection.Failures;
 import io.holdfast.lock.spi.BackendException;
@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param <T> the result of a try
  */
-final class AddressRace<T> {
+public final class AddressRace<T> {
 
   /** The delay that RFC 8305 recommends. */
   static final Duration HEAD_START = Duration.ofMillis(250);
@@ -48,7 +48,7 @@ final class AddressRace<T> {
    * @param addresses at least one
    * @param action tries one address; has to close what it opens if another address has won
    */
-  static <T> CompletionStage<T> run(
+  public static <T> CompletionStage<T> run(
       List<InetSocketAddress> addresses,
       Function<InetSocketAddress, CompletionStage<T>> action,
       TimeSource time) {

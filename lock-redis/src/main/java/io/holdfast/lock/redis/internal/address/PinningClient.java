@@ -1,4 +1,4 @@
-package io.holdfast.lock.redis.internal.connection;
+package io.holdfast.lock.redis.internal.address;
 
 import io.lettuce.core.ConnectionBuilder;
 import io.lettuce.core.RedisClient;

@@ -1,4 +1,4 @@
-package io.holdfast.lock.redis.internal.failover;
+package io.holdfast.lock.redis.internal.address;
 
 import io.holdfast.lock.redis.internal.connection.Timeouts;
 import io.holdfast.lock.spi.TimeSource;
@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * hold up the other addresses only for a {@linkplain AddressRace#HEAD_START head start}, because
  * its host may have vanished in a failover.
  */
-final class AddressChooser {
+public final class AddressChooser {
 
   private final TimeSource time;
 
@@ -28,7 +28,7 @@ final class AddressChooser {
 
   private record Try(InetSocketAddress address, CompletableFuture<?> ended) {}
 
-  AddressChooser(TimeSource time) {
+  public AddressChooser(TimeSource time) {
     this.time = time;
   }
 
@@ -40,7 +40,7 @@ final class AddressChooser {
    * @param answer the lookup, which is in progress
    * @param connect tries one address, and uses or closes the connection
    */
-  CompletionStage<Void> connect(
+  public CompletionStage<Void> connect(
       @Nullable InetSocketAddress lastGood,
       CompletionStage<List<InetSocketAddress>> answer,
       Function<InetSocketAddress, CompletionStage<Void>> connect) {

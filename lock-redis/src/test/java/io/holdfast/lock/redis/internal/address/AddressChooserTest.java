@@ -1,4 +1,4 @@
-package io.holdfast.lock.redis.internal.failover;
+package io.holdfast.lock.redis.internal.address;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

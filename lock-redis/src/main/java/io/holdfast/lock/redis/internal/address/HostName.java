@@ -1,5 +1,7 @@
-package io.holdfast.lock.redis.internal.connection;
+package io.holdfast.lock.redis.internal.address;
 
+import io.holdfast.lock.redis.internal.connection.NettyTimeSource;
+import io.holdfast.lock.redis.internal.connection.Timeouts;
 import io.lettuce.core.RedisClient;
 import io.lettuce.core.RedisURI;
 import io.netty.bootstrap.BootstrapConfig;

@@ -1,4 +1,4 @@
-package io.holdfast.lock.redis.internal.connection;
+package io.holdfast.lock.redis.internal.address;
 
 import io.netty.util.NetUtil;
 import java.io.IOException;

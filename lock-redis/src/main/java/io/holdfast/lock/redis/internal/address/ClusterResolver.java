@@ -1,8 +1,6 @@
-package io.holdfast.lock.redis.internal.failover;
+package io.holdfast.lock.redis.internal.address;
 
 import io.holdfast.lock.redis.internal.connection.Failures;
-import io.holdfast.lock.redis.internal.connection.HostLookup;
-import io.holdfast.lock.redis.internal.connection.JvmResolver;
 import io.holdfast.lock.redis.internal.connection.Timeouts;
 import io.holdfast.lock.spi.TimeSource;
 import io.netty.channel.Channel;
@@ -54,7 +52,8 @@ import org.slf4j.LoggerFactory;
  */
 public final class ClusterResolver extends AddressResolverGroup<InetSocketAddress> {
 
-  private static final Logger LOG = LoggerFactory.getLogger(ClusterResolver.class);
+  private static final Logger LOG =
+      LoggerFactory.getLogger("io.holdfast.lock.redis.internal.failover.ClusterResolver");
 
   /** The time after which RFC 8767 recommends the use of an expired answer. */
   private static final Duration LOOKUP_TIMEOUT = Duration.ofMillis(1800);
