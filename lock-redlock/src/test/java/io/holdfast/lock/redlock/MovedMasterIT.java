@@ -10,6 +10,7 @@ import io.holdfast.lock.ReleaseResult;
 import io.holdfast.lock.engine.SystemRuntime;
 import io.holdfast.lock.redis.RedisNode;
 import io.holdfast.lock.redis.RedisNodes;
+import io.holdfast.lock.redis.internal.address.HostNames;
 import io.holdfast.lock.redis.internal.address.PinningClient;
 import io.holdfast.lock.redis.internal.connection.Endpoint;
 import io.holdfast.lock.redis.internal.failover.Master;
@@ -195,7 +196,8 @@ class MovedMasterIT {
 
   /** Creates the node as {@code RedisNodes} does, because a quorum accepts no resolver. */
   private RedisNode namedNode() {
-    RedisClient client = closedLater(new PinningClient(host.resources(), new RedisURI()));
+    RedisClient client =
+        closedLater(new PinningClient(host.resources(), new RedisURI(), new HostNames()));
     client.setOptions(ClientOptions.builder().autoReconnect(false).build());
     Route route = Route.to(client, RedisURI.create("redis://" + MovingHost.NAME));
     Master node =

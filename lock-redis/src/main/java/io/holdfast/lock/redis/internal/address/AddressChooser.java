@@ -3,7 +3,6 @@ package io.holdfast.lock.redis.internal.address;
 import io.holdfast.lock.redis.internal.connection.Timeouts;
 import io.holdfast.lock.spi.TimeSource;
 import java.net.InetSocketAddress;
-import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -46,7 +45,7 @@ public final class AddressChooser {
       Function<InetSocketAddress, CompletionStage<Void>> connect) {
     CompletableFuture<Void> ended = new CompletableFuture<>();
     if (lastGood == null || !claimEarlyTry(new Try(lastGood, ended))) {
-      return answer.thenCompose(all -> race(all, lastGood, connect));
+      return answer.thenCompose(all -> AddressRace.run(all, connect, time));
     }
     CompletionStage<Void> early = CompletableFuture.completedStage(lastGood).thenCompose(connect);
     early.whenComplete((connected, failure) -> ended.complete(null));
@@ -57,7 +56,9 @@ public final class AddressChooser {
     headStart
         .thenCompose(over -> answer)
         .thenCompose(
-            all -> race(all, lastGood, next -> next.equals(lastGood) ? early : connect.apply(next)))
+            all ->
+                AddressRace.run(
+                    all, next -> next.equals(lastGood) ? early : connect.apply(next), time))
         .whenComplete(
             (connected, failure) -> {
               if (failure == null) {
@@ -74,16 +75,5 @@ public final class AddressChooser {
     Try last = lastEarlyTry.get();
     return (last == null || last.ended().isDone() || !last.address().equals(next.address()))
         && lastEarlyTry.compareAndSet(last, next);
-  }
-
-  /** The last good address comes last here, because it has had its head start. */
-  private CompletionStage<Void> race(
-      List<InetSocketAddress> answer,
-      @Nullable InetSocketAddress lastGood,
-      Function<InetSocketAddress, CompletionStage<Void>> connect) {
-    return AddressRace.run(
-        answer.stream().sorted(Comparator.comparing(next -> next.equals(lastGood))).toList(),
-        connect,
-        time);
   }
 }

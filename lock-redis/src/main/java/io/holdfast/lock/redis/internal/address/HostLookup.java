@@ -63,7 +63,7 @@ public final class HostLookup implements RedisConnectionStateListener, AutoClose
   }
 
   /** Returns the addresses of an unresolved name; at least one. */
-  public static CompletionStage<List<InetSocketAddress>> lookUp(
+  static CompletionStage<List<InetSocketAddress>> lookUp(
       AddressResolverGroup<?> resolvers, EventExecutor ioThread, InetSocketAddress name) {
     AddressResolver<?> resolver = resolvers.getResolver(ioThread);
     CompletionStage<List<? extends SocketAddress>> all = stageOf(resolver.resolveAll(name));
@@ -84,7 +84,7 @@ public final class HostLookup implements RedisConnectionStateListener, AutoClose
   }
 
   /** Returns a stage that completes with the result of a lookup. */
-  public static <T> CompletionStage<T> stageOf(Future<? extends T> future) {
+  static <T> CompletionStage<T> stageOf(Future<? extends T> future) {
     CompletableFuture<T> stage = new CompletableFuture<>();
     future.addListener(
         done -> {

@@ -1,29 +1,52 @@
 package io.holdfast.lock.redis.internal.address;
 
-import io.holdfast.lock.redis.internal.connection.NettyTimeSource;
 import io.holdfast.lock.redis.internal.connection.Timeouts;
+import io.holdfast.lock.spi.TimeSource;
 import io.lettuce.core.RedisClient;
 import io.lettuce.core.RedisURI;
-import io.netty.bootstrap.BootstrapConfig;
-import io.netty.resolver.AddressResolverGroup;
 import java.net.InetSocketAddress;
-import java.net.UnknownHostException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/** The host name of a server, for a client that can connect to each of the name's addresses. */
+/**
+ * The host name of a server, with the resolver and the timer of a Lettuce client. All objects for
+ * the same name share their {@link KnownAddresses}. Thread-safe, and no method blocks.
+ */
 public final class HostName {
 
-  private final PinningClient client;
-  private final RedisURI uri;
-  private final InetSocketAddress name;
+  private static final Logger LOG =
+      LoggerFactory.getLogger("io.holdfast.lock.redis.internal.failover.ClusterResolver");
 
-  private HostName(PinningClient client, RedisURI uri, InetSocketAddress name) {
-    this.client = client;
-    this.uri = uri;
+  /** After this time without an answer from DNS, the previous answer is used. */
+  private static final Duration LOOKUP_PATIENCE = Duration.ofSeconds(1);
+
+  private final InetSocketAddress name;
+  private final KnownAddresses known;
+  private final Supplier<CompletionStage<List<InetSocketAddress>>> resolver;
+  private final TimeSource time;
+
+  /**
+   * Creates a name.
+   *
+   * @param name an unresolved address
+   * @param resolver returns at least one address, or fails
+   */
+  public HostName(
+      InetSocketAddress name,
+      HostNames names,
+      Supplier<CompletionStage<List<InetSocketAddress>>> resolver,
+      TimeSource time) {
     this.name = name;
+    this.known = names.get(name);
+    this.resolver = resolver;
+    this.time = time;
   }
 
   /**
@@ -39,26 +62,102 @@ public final class HostName {
                 instanceof InetSocketAddress mapped
             && mapped.isUnresolved()
             && !JvmResolver.isFixed(mapped.getHostString())
-        ? Optional.of(new HostName(own, uri, mapped))
+        ? Optional.of(own.hostName(mapped, uri))
         : Optional.empty();
   }
 
-  /**
-   * Returns all addresses, without blocking. Fails at the latest after the timeout of the URI. If
-   * lookups are left to a proxy, the only address is the unresolved name.
-   */
+  /** Returns the addresses of a recent lookup, in the order in which to try them. */
   public CompletionStage<List<InetSocketAddress>> lookUp() {
-    BootstrapConfig netty = client.lookupSettings(uri);
-    AddressResolverGroup<?> resolvers = netty.resolver();
-    if (resolvers == null) {
-      return CompletableFuture.completedStage(List.of(name));
+    return known.lookUp(time.nanoTime(), resolver);
+  }
+
+  /**
+   * Returns the addresses of a lookup that starts after this call, which may wait for a second. In
+   * an outage, it suffices that the lookup has started after the first failure.
+   */
+  public CompletionStage<List<InetSocketAddress>> lookUpAgain() {
+    long now = time.nanoTime();
+    if (known.hasLookupInOutage(now)) {
+      return lookUp();
     }
-    return Timeouts.copy(
-        HostLookup.lookUp(resolvers, netty.group().next(), name),
-        new NettyTimeSource(client.getResources().timer()),
-        uri.getTimeout(),
-        late ->
-            late.completeExceptionally(
-                new UnknownHostException(name.getHostString() + ": the lookup timed out")));
+    long waitNanos = known.nanosUntilNext(now, KnownAddresses.SECOND_NANOS);
+    if (waitNanos <= 0) {
+      return known.lookUpSoon(now, resolver);
+    }
+    CompletableFuture<Void> due = new CompletableFuture<>();
+    time.schedule(Duration.ofNanos(waitNanos), () -> due.complete(null));
+    return due.thenCompose(over -> known.lookUpSoon(time.nanoTime(), resolver));
+  }
+
+  /** Returns the addresses of a recent lookup, or the previous ones if DNS fails or is slow. */
+  CompletionStage<List<InetSocketAddress>> addresses() {
+    return choose(CompletableFuture::completedStage, CompletableFuture::completedStage);
+  }
+
+  /** Tries the addresses of a recent lookup until one succeeds, as {@link AddressRace} does. */
+  public <T> CompletionStage<T> connect(Function<InetSocketAddress, CompletionStage<T>> connect) {
+    return lookUp().thenCompose(all -> AddressRace.run(all, reporting(connect), time));
+  }
+
+  /**
+   * Does the same, but does not depend on DNS once the name has had an answer.
+   *
+   * @param withoutDns tries an address of the previous answer, if DNS fails or is slow. The address
+   *     may since have gone to another deployment
+   */
+  public <T> CompletionStage<T> connect(
+      Function<InetSocketAddress, CompletionStage<T>> connect,
+      Function<InetSocketAddress, CompletionStage<T>> withoutDns) {
+    return choose(
+        all -> AddressRace.run(all, reporting(connect), time),
+        all -> AddressRace.run(all, reporting(withoutDns), time));
+  }
+
+  private <T> CompletionStage<T> choose(
+      Function<List<InetSocketAddress>, CompletionStage<T>> withAnswer,
+      Function<List<InetSocketAddress>, CompletionStage<T>> withPrevious) {
+    CompletionStage<List<InetSocketAddress>> answer = lookUp();
+    if (known.addresses().isEmpty()) {
+      return answer.thenCompose(withAnswer);
+    }
+    CompletionStage<Boolean> isAnswered = answer.handle((all, failure) -> failure == null);
+    return Timeouts.copy(isAnswered, time, LOOKUP_PATIENCE, late -> late.complete(false))
+        .thenCompose(
+            answered -> {
+              if (answered) {
+                return answer.thenCompose(withAnswer);
+              }
+              LOG.debug("Cannot look up {}; using its previous addresses", name);
+              return withPrevious
+                  .apply(known.addresses())
+                  .exceptionallyCompose(gone -> answer.thenCompose(withAnswer));
+            });
+  }
+
+  /** Returns a function that also reports the result for each address. */
+  public <T> Function<InetSocketAddress, CompletionStage<T>> reporting(
+      Function<InetSocketAddress, CompletionStage<T>> connect) {
+    return address ->
+        connect
+            .apply(address)
+            .whenComplete(
+                (connected, failure) -> {
+                  if (failure == null) {
+                    known.succeeded(address);
+                  } else {
+                    failed(address);
+                  }
+                });
+  }
+
+  /** Reports that the address does not work. */
+  public void failed(InetSocketAddress address) {
+    known.failed(address, time.nanoTime());
+  }
+
+  /** Returns the name and the port. */
+  @Override
+  public String toString() {
+    return name.getHostString() + ":" + name.getPort();
   }
 }

@@ -1,5 +1,8 @@
 package io.holdfast.lock.redis.internal.address;
 
+import io.holdfast.lock.redis.internal.connection.NettyTimeSource;
+import io.holdfast.lock.redis.internal.connection.Timeouts;
+import io.holdfast.lock.spi.TimeSource;
 import io.lettuce.core.ConnectionBuilder;
 import io.lettuce.core.RedisClient;
 import io.lettuce.core.RedisURI;
@@ -9,6 +12,10 @@ import io.netty.bootstrap.BootstrapConfig;
 import io.netty.resolver.AddressResolverGroup;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
+import java.net.UnknownHostException;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
@@ -23,10 +30,12 @@ public class PinningClient extends RedisClient {
   /** Lettuce asks for the address on the thread that starts to connect. */
   private static final ThreadLocal<@Nullable InetSocketAddress> PINNED = new ThreadLocal<>();
 
+  private final HostNames names;
   private volatile @Nullable BootstrapConfig lookupSettings;
 
-  public PinningClient(ClientResources resources, RedisURI uri) {
+  public PinningClient(ClientResources resources, RedisURI uri, HostNames names) {
     super(resources, uri);
+    this.names = names;
   }
 
   /**
@@ -50,6 +59,29 @@ public class PinningClient extends RedisClient {
     return address == null ? super.getSocketAddress(uri) : Mono.just(address);
   }
 
+  /** Returns a name whose lookups fail at the latest after the timeout of the URI. */
+  HostName hostName(InetSocketAddress name, RedisURI uri) {
+    TimeSource time = new NettyTimeSource(getResources().timer());
+    return new HostName(name, names, () -> lookUp(name, uri, time), time);
+  }
+
+  /** If lookups are left to a proxy, the only address is the unresolved name. */
+  private CompletionStage<List<InetSocketAddress>> lookUp(
+      InetSocketAddress name, RedisURI uri, TimeSource time) {
+    BootstrapConfig netty = lookupSettings(uri);
+    AddressResolverGroup<?> resolvers = netty.resolver();
+    if (resolvers == null) {
+      return CompletableFuture.completedStage(List.of(name));
+    }
+    return Timeouts.copy(
+        HostLookup.lookUp(resolvers, netty.group().next(), name),
+        time,
+        uri.getTimeout(),
+        late ->
+            late.completeExceptionally(
+                new UnknownHostException(name.getHostString() + ": the lookup timed out")));
+  }
+
   /**
    * Returns the Netty settings for lookups. The application's customizer may replace the resolver,
    * for example to leave lookups to a proxy.
@@ -59,7 +91,7 @@ public class PinningClient extends RedisClient {
    *
    * @param uri any URI with a host
    */
-  BootstrapConfig lookupSettings(RedisURI uri) {
+  private BootstrapConfig lookupSettings(RedisURI uri) {
     BootstrapConfig settings = lookupSettings;
     if (settings == null) {
       settings = bootstrap(uri).config();

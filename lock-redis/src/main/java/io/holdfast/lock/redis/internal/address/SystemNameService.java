@@ -21,8 +21,7 @@ import java.util.function.LongSupplier;
  * after a failover. The cache has no API, and its settings apply to the whole application. But its
  * keys are case-sensitive, while DNS names are not (RFC 4343). So lookups cycle through spellings
  * of the name, such as {@code Redis} and {@code rEdis}, and a spelling returns only after its entry
- * has expired. With the default cache time, a name of seven or more letters is looked up at most
- * four times a second.
+ * has expired. A spelling is used for at least a second, which limits the queries of this JVM.
  *
  * <p>The JDK and musl search a hosts file case-sensitively, so another spelling would skip an entry
  * there. This class therefore reads the file first, as Netty's DNS resolver does.
@@ -51,10 +50,14 @@ record SystemNameService(
         System::nanoTime);
   }
 
-  /** Parses the setting. The JVM also ignores a value that is not a number. */
+  /**
+   * Parses the setting. The JVM also ignores a value that is not a number. Zero counts as the
+   * default, because the JVM reads the setting only once, and a bean may have changed it since.
+   */
   static Duration cacheTime(String seconds) {
     try {
-      return Duration.ofSeconds(Integer.parseInt(seconds));
+      int value = Integer.parseInt(seconds);
+      return value == 0 ? DEFAULT_CACHE_TIME : Duration.ofSeconds(value);
     } catch (NumberFormatException e) {
       return DEFAULT_CACHE_TIME;
     }
@@ -62,7 +65,7 @@ record SystemNameService(
 
   @Override
   public InetAddress[] lookUp(String host) throws UnknownHostException {
-    if (JvmResolver.isFixed(host) || cacheTime.isNegative() || cacheTime.isZero()) {
+    if (JvmResolver.isFixed(host) || cacheTime.isNegative()) {
       return jvm.lookUp(host);
     }
     List<InetAddress> listed = inHostsFile(host);
@@ -101,7 +104,8 @@ record SystemNameService(
    * Numbers the time slots, and writes one letter in upper case for each set bit of that number.
    */
   private String currentSpelling(String host) {
-    long slotNanos = cacheTime.toNanos() / (spellings(host) - 1) + 1;
+    long slotNanos =
+        Math.max(KnownAddresses.SECOND_NANOS, cacheTime.toNanos() / (spellings(host) - 1) + 1);
     long bits = Math.floorMod(Math.floorDiv(nanoTime.getAsLong(), slotNanos), spellings(host));
     char[] spelling = host.toCharArray();
     for (int i = 0; i < spelling.length; i++) {

@@ -45,7 +45,7 @@ final class HostWatch {
   /** Outlasts a wrong answer in a cache, if its TTL is the 5 seconds of managed services. */
   static final Duration CONFIRMATION_TIME = Duration.ofSeconds(5);
 
-  /** Shorter than any TTL but zero, so that a confirmation misses no answer. */
+  /** Short enough for each lookup that the name allows, so that a confirmation misses no answer. */
   private static final Duration CONFIRMATION_INTERVAL = Duration.ofMillis(500);
 
   /** How often an additional address is probed while it leads to no master. */

@@ -15,9 +15,11 @@ import io.holdfast.lock.spi.TimeSource;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,11 +37,11 @@ final class MasterHost {
   /**
    * The last good address.
    *
-   * @param destination the configured address, or the one that Sentinels have reported
+   * @param name the host name and port that have led to the address
    * @param runId identifies the server that was there; empty if it is not known
    */
   private record LastGood(
-      String destination, InetSocketAddress address, CompletableFuture<String> runId) {}
+      String name, InetSocketAddress address, CompletableFuture<String> runId) {}
 
   private final Master master;
   private final Subscriber subscriber;
@@ -65,27 +67,30 @@ final class MasterHost {
     if (name.isEmpty()) {
       return attempt.open(() -> master.open(destination));
     }
+    HostName host = name.get();
     LastGood known = lastGood;
-    LastGood last =
-        known != null && known.destination().equals(destination.address()) ? known : null;
+    LastGood last = known != null && known.name().equals(host.toString()) ? known : null;
+    if (last != null) {
+      host.failed(last.address()); // The session there has failed, so the name may move soon.
+    }
     CompletionStage<List<InetSocketAddress>> answer =
-        name.get()
-            .lookUp()
+        host.lookUp()
             .exceptionally(
                 failure -> {
                   throw Failures.at(destination.address(), failure);
                 });
+    Function<InetSocketAddress, CompletionStage<Session>> open =
+        host.reporting(
+            address -> {
+              CompletionStage<Session> opening = master.open(destination.pinnedTo(address));
+              return last != null && last.address().equals(address)
+                  ? opening.thenCompose(session -> refuseStranger(session, last, host))
+                  : opening;
+            });
     return chooser.connect(
         last == null ? null : last.address(),
         answer,
-        address ->
-            attempt.open(
-                () -> {
-                  CompletionStage<Session> opening = master.open(destination.pinnedTo(address));
-                  return last != null && last.address().equals(address)
-                      ? opening.thenCompose(session -> refuseStranger(session, last, answer))
-                      : opening;
-                }));
+        address -> attempt.open(() -> open.apply(address)));
   }
 
   /**
@@ -94,7 +99,7 @@ final class MasterHost {
    * restarted.
    */
   private static CompletionStage<Session> refuseStranger(
-      Session session, LastGood last, CompletionStage<List<InetSocketAddress>> answer) {
+      Session session, LastGood last, HostName host) {
     String before = last.runId().getNow("");
     CompletionStage<Boolean> isAccepted =
         session
@@ -103,8 +108,9 @@ final class MasterHost {
                 now ->
                     before.isEmpty() || before.equals(now)
                         ? CompletableFuture.completedStage(true)
-                        : answer.handle(
-                            (all, failure) -> failure != null || all.contains(last.address())));
+                        : host.lookUpAgain()
+                            .handle(
+                                (all, failure) -> failure != null || all.contains(last.address())));
     return Reconnector.endIfFailed(
         isAccepted.thenApply(
             accepted -> {
@@ -123,7 +129,8 @@ final class MasterHost {
   }
 
   private void watch(Session session, InetSocketAddress address) {
-    lastGood = new LastGood(session.address(), address, session.runId());
+    Optional<HostName> name = session.destination().pinnedName();
+    lastGood = new LastGood(name.map(HostName::toString).orElse(""), address, session.runId());
     TimeSource time = RunningTimer.realTime(endpoint.client().getResources().timer());
     HostWatch previous = watch;
     HostWatch started =
@@ -167,11 +174,11 @@ final class MasterHost {
 
     @Override
     public CompletionStage<List<InetSocketAddress>> lookUp() {
-      Destination destination = session.destination();
-      // Without a chosen address, the application's mapping may itself look up the name and block.
-      Optional<HostName> name =
-          destination.pinned() == null ? Optional.empty() : destination.hostName().get();
-      return name.map(HostName::lookUp).orElseGet(() -> hosts.lookUp(address));
+      return session
+          .destination()
+          .pinnedName()
+          .map(HostName::lookUpAgain)
+          .orElseGet(() -> hosts.lookUp(address));
     }
 
     @Override
@@ -210,7 +217,8 @@ final class MasterHost {
       if (!isInUse()) {
         return;
       }
-      lastGood = new LastGood(session.address(), other, UNKNOWN_RUN_ID);
+      LastGood before = Objects.requireNonNull(lastGood);
+      lastGood = new LastGood(before.name(), other, UNKNOWN_RUN_ID);
       String cause =
           "the host name %s now leads to another master, at %s instead of %s"
               .formatted(

@@ -100,6 +100,13 @@ public interface Route extends AutoCloseable {
       return new Destination(address, commands, messages, hostName, chosen);
     }
 
+    /**
+     * Without a chosen address, the application's mapping may itself look up the name and block.
+     */
+    Optional<HostName> pinnedName() {
+      return pinned == null ? Optional.empty() : hostName.get();
+    }
+
     CompletionStage<StatefulRedisConnection<String, String>> openCommands() {
       return PinningClient.pinned(pinned, commands);
     }
@@ -111,7 +118,8 @@ public interface Route extends AutoCloseable {
 
   /** Returns a route that always leads to the same address, which is looked up if it is a name. */
   static Route to(RedisClient client, RedisURI uri) {
-    return to(Destination.at(client, uri), isFixed(uri), uri.getDatabase());
+    Destination destination = Destination.at(client, uri);
+    return to(destination.address(), () -> destination, isFixed(uri), uri.getDatabase());
   }
 
   /** Returns whether the host is an IP address or this machine. */
@@ -125,24 +133,28 @@ public interface Route extends AutoCloseable {
    * the address that it was created with, so each attempt runs on a new thread.
    */
   static Route through(RedisClient client, String description) {
-    return to(
+    Destination destination =
         new Destination(
             description,
             () -> onThread(() -> client.connect(StringCodec.UTF8)),
-            () -> onThread(() -> client.connectPubSub(StringCodec.UTF8))),
-        true, // The address is not known, and the client's own options decide how long it tries.
-        0);
+            () -> onThread(() -> client.connectPubSub(StringCodec.UTF8)));
+    // The address is not known, and the client's own options decide how long it tries.
+    return to(description, () -> destination, /* isFixed= */ true, 0);
   }
 
   /**
    * Returns a route that connects through a copy of the caller's own client. As with that client,
    * the first connection is attempted once, and may lead to a replica.
+   *
+   * @param uri is called for each attempt, because the caller may change the URI of its client
    */
-  static Route through(RedisClient copy, RedisURI uri, String description) {
-    return to(Destination.at(copy, uri, description), true, 0);
+  static Route through(RedisClient copy, Supplier<RedisURI> uri, String description) {
+    return to(
+        description, () -> Destination.at(copy, uri.get(), description), /* isFixed= */ true, 0);
   }
 
-  private static Route to(Destination destination, boolean isFixed, int database) {
+  private static Route to(
+      String description, Supplier<Destination> destination, boolean isFixed, int database) {
     return new Route() {
       @Override
       public int database() {
@@ -156,12 +168,12 @@ public interface Route extends AutoCloseable {
 
       @Override
       public String description() {
-        return destination.address();
+        return description;
       }
 
       @Override
       public CompletionStage<Destination> find() {
-        return CompletableFuture.completedStage(destination);
+        return CompletableFuture.completedStage(destination.get());
       }
     };
   }

@@ -1,6 +1,5 @@
 package io.holdfast.lock.redis.internal.failover;
 
-import io.holdfast.lock.redis.internal.address.AddressRace;
 import io.holdfast.lock.redis.internal.address.HostName;
 import io.holdfast.lock.redis.internal.address.PinningClient;
 import io.holdfast.lock.redis.internal.connection.Closing;
@@ -27,6 +26,7 @@ import io.lettuce.core.pubsub.StatefulRedisPubSubConnection;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -54,12 +54,6 @@ final class Sentinel implements Reconnector.Owner<Sentinel.Events> {
 
   private static final Duration ATTEMPT_INTERVAL = Duration.ofSeconds(10);
 
-  /** After this time without an answer from DNS, a query goes to the last good address. */
-  private static final Duration LOOKUP_PATIENCE = Duration.ofSeconds(1);
-
-  /** The address at which the host name has last led to a Sentinel, and the ID of that Sentinel. */
-  private record LastGood(InetSocketAddress address, String id) {}
-
   /** Another Sentinel of the same master. */
   record Peer(String host, int port, String id) {}
 
@@ -83,7 +77,8 @@ final class Sentinel implements Reconnector.Owner<Sentinel.Events> {
   /** One for each query; completes when its connection is closed. */
   private final Set<CompletionStage<?>> queries = ConcurrentHashMap.newKeySet();
 
-  private volatile @Nullable LastGood lastGood;
+  /** The ID of the Sentinel to which the host name has last led. */
+  private volatile @Nullable String lastId;
 
   /**
    * Creates an object that has not connected yet.
@@ -112,33 +107,30 @@ final class Sentinel implements Reconnector.Owner<Sentinel.Events> {
     events.start();
   }
 
-  /** Queries it over a new connection that is closed after the reply. */
-  CompletionStage<Reply> query() {
+  /**
+   * Queries it over a new connection that is closed after the reply.
+   *
+   * @param isFirst whether no Sentinel has answered yet. The first lookup and the first credentials
+   *     may take as long as the URI allows
+   */
+  CompletionStage<Reply> query(boolean isFirst) {
     // In a stage, because the application's mapping of addresses may throw an exception.
     CompletionStage<Reply> reply =
         CompletableFuture.completedStage(uri)
             .thenApply(any -> HostName.of(client, uri))
             .thenCompose(name -> name.isEmpty() ? queryAt(null, expectedId) : query(name.get()));
+    Duration timeout =
+        isFirst ? Collections.max(List.of(REPLY_TIMEOUT, uri.getTimeout())) : REPLY_TIMEOUT;
     return Timeouts.copy(
-        reply, time, REPLY_TIMEOUT, late -> late.completeExceptionally(new TimeoutException()));
+        reply, time, timeout, late -> late.completeExceptionally(new TimeoutException()));
   }
 
-  /** Tries all addresses of the host name, or the last good address if DNS does not answer. */
+  /** Without DNS, believes only the Sentinel to which the name has led before. */
   private CompletionStage<Reply> query(HostName name) {
-    CompletionStage<List<InetSocketAddress>> answer = name.lookUp();
-    CompletionStage<Reply> reply =
-        answer.thenCompose(all -> AddressRace.run(all, next -> queryAt(next, expectedId), time));
-    LastGood last = lastGood;
-    if (last == null) {
-      return reply;
-    }
-    CompletionStage<Boolean> isAnswered = answer.handle((all, failure) -> failure == null);
-    return Timeouts.copy(isAnswered, time, LOOKUP_PATIENCE, late -> late.complete(false))
-        .thenCompose(
-            answered ->
-                answered
-                    ? reply
-                    : queryAt(last.address(), last.id()).exceptionallyCompose(gone -> reply));
+    String id = lastId;
+    return id == null
+        ? name.connect(address -> queryAt(address, expectedId))
+        : name.connect(address -> queryAt(address, expectedId), address -> queryAt(address, id));
   }
 
   /**
@@ -173,7 +165,7 @@ final class Sentinel implements Reconnector.Owner<Sentinel.Events> {
         .thenCompose(
             verified -> {
               if (address != null) {
-                askId(sentinel).thenAccept(id -> lastGood = new LastGood(address, id));
+                askId(sentinel).thenAccept(id -> lastId = id);
               }
               return master(sentinel);
             })
@@ -314,9 +306,7 @@ final class Sentinel implements Reconnector.Owner<Sentinel.Events> {
     if (name.isEmpty()) {
       return attempt.open(() -> open(null));
     }
-    return name.get()
-        .lookUp()
-        .thenCompose(all -> AddressRace.run(all, next -> attempt.open(() -> open(next)), time));
+    return name.get().connect(address -> attempt.open(() -> open(address)));
   }
 
   private CompletionStage<Events> open(@Nullable InetSocketAddress address) {

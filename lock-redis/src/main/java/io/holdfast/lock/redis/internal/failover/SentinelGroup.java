@@ -71,10 +71,14 @@ final class SentinelGroup {
 
   /** Asks each Sentinel for the address of the master. */
   List<CompletionStage<SentinelRoute.MasterAddress>> query() {
+    boolean isFirst;
+    synchronized (this) {
+      isFirst = !hasAnswered;
+    }
     return members().stream()
         .map(
             one ->
-                one.query()
+                one.query(isFirst)
                     .whenComplete((reply, failure) -> onReply(one, reply))
                     .thenApply(Sentinel.Reply::master))
         .toList();

@@ -33,19 +33,19 @@ final class ApplicationClient implements ClientProvider {
    * Creates a provider.
    *
    * @param address the address for messages
-   * @param options the timeouts of the lock client
+   * @param copies creates clients with the settings of the application's client
    */
   ApplicationClient(
       AbstractRedisClient client,
       ClientSettings settings,
       String address,
       boolean hasOtherCredentials,
-      ConnectionOptions options) {
+      NewClients copies) {
     this.client = client;
     this.settings = settings;
     this.address = address;
     this.hasOtherCredentials = hasOtherCredentials;
-    this.copies = new NewClients(options.basedOn(client::getOptions), client.getResources());
+    this.copies = copies;
   }
 
   @Override
@@ -80,7 +80,14 @@ final class ApplicationClient implements ClientProvider {
   public Route routeTo(RedisClient provided, RedisURI uri) {
     return provided == client
         ? Route.through(provided, address)
-        : Route.through(provided, uri, address);
+        : Route.through(provided, () -> currentUri(uri), address);
+  }
+
+  /** Returns the application's URI as it is now, with the credentials of its first copy. */
+  private RedisURI currentUri(RedisURI first) {
+    RedisURI current = settings.copyUris().get(0);
+    current.applyAuthentication(first);
+    return copies.withTimeout(current);
   }
 
   @Override

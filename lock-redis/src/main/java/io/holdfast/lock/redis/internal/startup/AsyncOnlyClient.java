@@ -1,5 +1,6 @@
 package io.holdfast.lock.redis.internal.startup;
 
+import io.holdfast.lock.redis.internal.address.HostNames;
 import io.holdfast.lock.redis.internal.address.PinningClient;
 import io.lettuce.core.ClientOptions;
 import io.lettuce.core.ConnectionFuture;
@@ -33,8 +34,9 @@ final class AsyncOnlyClient extends PinningClient {
    * @param options is called for each connection, because an application may rotate its
    *     certificates by setting other options on its own client
    */
-  AsyncOnlyClient(ClientResources resources, RedisURI uri, Supplier<ClientOptions> options) {
-    super(resources, uri);
+  AsyncOnlyClient(
+      ClientResources resources, RedisURI uri, HostNames names, Supplier<ClientOptions> options) {
+    super(resources, uri, names);
     this.options = options;
     setOptions(options.get());
   }

@@ -17,11 +17,12 @@ import java.util.List;
  * The settings of the application's Lettuce client that have no public getter. They are read by
  * reflection; {@code reflect-config.json} lists the fields for native images.
  *
- * @param uris copies of the client's URIs, which the lock client may change
+ * @param uris the client's own URIs, which the application may change
  */
 @SuppressWarnings("deprecation") // Lettuce 6 has only RedisCredentialsProvider.
 record ClientSettings(
     List<RedisURI> uris,
+    boolean isCluster,
     List<CommandListener> commandListeners,
     List<RedisConnectionStateListener> connectionListeners) {
 
@@ -45,13 +46,18 @@ record ClientSettings(
     try {
       requireNoLostOverride(client.getClass(), needsCopy);
       Object events = read(AbstractRedisClient.class, "connectionEvents", client);
-      return new ClientSettings(
-          urisOf(client),
-          listOf(
-              CommandListener.class, read(AbstractRedisClient.class, "commandListeners", client)),
-          listOf(
-              RedisConnectionStateListener.class,
-              read(ConnectionEvents.class, "listeners", events)));
+      ClientSettings settings =
+          new ClientSettings(
+              urisOf(client),
+              client instanceof RedisClusterClient,
+              listOf(
+                  CommandListener.class,
+                  read(AbstractRedisClient.class, "commandListeners", client)),
+              listOf(
+                  RedisConnectionStateListener.class,
+                  read(ConnectionEvents.class, "listeners", events)));
+      var unused = settings.copyUris(); // Throws an exception for a client without a URI.
+      return settings;
     } catch (ReflectiveOperationException | RuntimeException e) {
       throw new UnavailableException("its address cannot be read (" + e + ")");
     }
@@ -74,15 +80,18 @@ record ClientSettings(
 
   private static List<RedisURI> urisOf(AbstractRedisClient client)
       throws ReflectiveOperationException {
-    if (client instanceof RedisClient) {
-      return List.of(copy((RedisURI) read(RedisClient.class, "redisURI", client)));
+    return client instanceof RedisClient
+        ? List.of((RedisURI) read(RedisClient.class, "redisURI", client))
+        : listOf(RedisURI.class, read(RedisClusterClient.class, "initialUris", client));
+  }
+
+  /** Returns copies of the URIs as they are now, which the lock client may change. */
+  List<RedisURI> copyUris() {
+    List<RedisURI> copies = uris.stream().map(ClientSettings::copy).toList();
+    if (isCluster) {
+      copies.forEach(node -> node.setDatabase(0)); // The application's client ignores the database.
     }
-    List<RedisURI> nodes =
-        listOf(RedisURI.class, read(RedisClusterClient.class, "initialUris", client)).stream()
-            .map(ClientSettings::copy)
-            .toList();
-    nodes.forEach(node -> node.setDatabase(0)); // The application's client ignores the database.
-    return nodes;
+    return copies;
   }
 
   /** Lettuce's copy of a URI loses its Sentinels. Throws an exception for an empty URI. */

@@ -1,7 +1,10 @@
 package io.holdfast.lock.redis.internal.startup;
 
+import io.holdfast.lock.engine.runtime.RunningTime;
 import io.holdfast.lock.redis.internal.address.ClusterResolver;
+import io.holdfast.lock.redis.internal.address.HostNames;
 import io.holdfast.lock.redis.internal.address.JvmResolver;
+import io.holdfast.lock.redis.internal.address.NewConnection;
 import io.holdfast.lock.redis.internal.connection.RunningTimer;
 import io.lettuce.core.AbstractRedisClient;
 import io.lettuce.core.SslOptions;
@@ -23,21 +26,26 @@ import io.netty.util.HashedWheelTimer;
 import io.netty.util.Timeout;
 import io.netty.util.Timer;
 import io.netty.util.TimerTask;
+import io.netty.util.concurrent.DefaultEventExecutorGroup;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.EventExecutor;
 import io.netty.util.concurrent.EventExecutorGroup;
+import io.netty.util.concurrent.FastThreadLocalThread;
 import io.netty.util.concurrent.Future;
 import io.netty.util.concurrent.ImmediateEventExecutor;
 import io.netty.util.concurrent.Promise;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -57,41 +65,50 @@ import org.slf4j.LoggerFactory;
  * </ul>
  *
  * <p>So here the I/O threads end last.
+ *
+ * <p>The copies of an application's clients share one set of threads, as those clients do. The
+ * threads end with the last copy.
  */
 final class ClientThreads {
 
   private static final Logger LOG = LoggerFactory.getLogger(ClientThreads.class);
-  private static final int MIN_COMPUTATION_THREADS = 2; // The minimum that Lettuce accepts.
+  private static final int COMPUTATION_THREADS = 2;
   private static final Duration RECONNECT_DELAY = Duration.ofMillis(100);
   private static final Duration SHUTDOWN_TIMEOUT = Duration.ofSeconds(2);
 
-  private final Timer timer;
-  private final IoThreadProvider io;
+  /** The threads that copies share. Its monitor also guards the number of their users. */
+  private static final Map<List<Object>, Pool> SHARED = new HashMap<>();
+
+  private final Pool pool;
   private final ClientResources resources;
+  private final AtomicBoolean hasEnded = new AtomicBoolean();
 
   /** All connections, also those that are still being opened. Closes new ones once it is closed. */
   private final ChannelGroup connections =
       new DefaultChannelGroup("holdfast", ImmediateEventExecutor.INSTANCE, true);
 
   private ClientThreads(
-      int ioThreads,
-      Duration tick,
+      Pool pool,
+      Duration connectTimeout,
       @Nullable ClientResources network,
-      AddressResolverGroup<?> resolvers) {
-    this.timer = new RunningTimer(new RetryingTimer(tick), tick, this::afterIoThreads);
-    // Set here because ClientResources does not accept fewer than two I/O threads.
-    this.io = new IoThreadProvider(ioThreads);
+      @Nullable HostNames clusterNames) {
+    this.pool = pool;
+    RunningTime time = RunningTimer.runningTime(pool.timer);
+    HostNames names = clusterNames == null ? new HostNames() : clusterNames;
     this.resources =
         (network == null ? defaultSettings() : settingsOf(network))
-            .addressResolverGroup(resolvers)
-            .eventLoopGroupProvider(io)
-            .computationThreadPoolSize(MIN_COMPUTATION_THREADS)
+            .addressResolverGroup(
+                clusterNames == null
+                    ? pool.resolvers
+                    : new ClusterResolver(pool.resolvers, names, time))
+            .eventLoopGroupProvider(pool.io)
+            .eventExecutorGroup(pool.computation)
             .reconnectDelay(Delay.constant(RECONNECT_DELAY))
-            .timer(timer)
+            .timer(pool.timer)
             .nettyCustomizer(
                 customizer(
                     network == null ? new NettyCustomizer() {} : network.nettyCustomizer(),
-                    resolvers))
+                    connection -> NewConnection.watch(connection, names, time, connectTimeout)))
             .build();
   }
 
@@ -118,8 +135,7 @@ final class ClientThreads {
         .tracing(network.tracing());
   }
 
-  private NettyCustomizer customizer(
-      NettyCustomizer application, AddressResolverGroup<?> resolvers) {
+  private NettyCustomizer customizer(NettyCustomizer application, Consumer<Channel> watch) {
     return new NettyCustomizer() {
       @Override
       public void afterBootstrapInitialized(Bootstrap bootstrap) {
@@ -131,10 +147,8 @@ final class ClientThreads {
         connection.pipeline().addFirst(new FlushConsolidation());
         leaveTlsTimeoutToLettuce(connection);
         connections.add(connection);
+        watch.accept(connection);
         application.afterChannelInitialized(connection);
-        if (resolvers instanceof ClusterResolver cluster) {
-          cluster.watch(connection);
-        }
       }
     };
   }
@@ -154,9 +168,7 @@ final class ClientThreads {
 
   /** Runs the task when each I/O thread that is alive has had its turn. */
   void afterIoThreads(Runnable task) {
-    List<EventExecutor> threads = new ArrayList<>();
-    io.groups.values().forEach(group -> group.forEach(threads::add));
-    after(threads.iterator(), task);
+    pool.afterIoThreads(task);
   }
 
   private static void after(Iterator<EventExecutor> threads, Runnable task) {
@@ -176,26 +188,30 @@ final class ClientThreads {
     var unused = connections.close();
   }
 
-  /** Creates the threads of one client. They start on first use. */
-  static ClientThreads start(int ioThreads, Duration requestTimeout) {
-    return start(ioThreads, requestTimeout, null);
-  }
-
   /**
-   * Creates the threads of one client.
+   * Provides the threads of one client. They start on first use.
    *
    * @param network the application's resources, whose network settings apply; null for the defaults
+   * @param clusterNames the host names of a cluster client, whose resolver has to choose a working
+   *     address; null for other clients
    */
   static ClientThreads start(
-      int ioThreads, Duration requestTimeout, @Nullable ClientResources network) {
-    return new ClientThreads(ioThreads, tick(requestTimeout), network, resolversOf(network));
-  }
-
-  /** Does the same for a cluster client, whose resolver has to choose a working address. */
-  static ClientThreads startForCluster(
-      int ioThreads, Duration requestTimeout, @Nullable ClientResources network) {
-    return new ClientThreads(
-        ioThreads, tick(requestTimeout), network, new ClusterResolver(resolversOf(network)));
+      int ioThreads,
+      ConnectionOptions options,
+      @Nullable ClientResources network,
+      @Nullable HostNames clusterNames) {
+    Duration tick = tick(options.requestTimeout());
+    Pool pool;
+    synchronized (SHARED) {
+      // The caller blocks until it is connected, so it must not be one of the shared threads.
+      pool =
+          network == null || Thread.currentThread() instanceof FastThreadLocalThread
+              ? new Pool(ioThreads, tick, network)
+              : SHARED.computeIfAbsent(
+                  List.of(network, ioThreads, tick), any -> new Pool(ioThreads, tick, network));
+      pool.users++;
+    }
+    return new ClientThreads(pool, options.connectTimeout(), network, clusterNames);
   }
 
   /**
@@ -212,31 +228,74 @@ final class ClientThreads {
     return resources;
   }
 
-  /** Shuts down the client, closes its connections, and ends the threads. Blocks until then. */
+  /**
+   * Shuts down the client, closes its connections, and ends the threads unless another client uses
+   * them. Blocks until then.
+   */
   void end(AbstractRedisClient client) {
+    if (!hasEnded.compareAndSet(false, true)) {
+      return;
+    }
     try {
       client.shutdown(Duration.ZERO, SHUTDOWN_TIMEOUT);
     } finally {
       await(connections.close());
       // A task that was already running may have begun to open another connection.
-      runPendingTasks(resources.eventExecutorGroup());
-      io.groups.values().forEach(ClientThreads::runPendingTasks);
-      timer.stop();
+      runPendingTasks(pool.computation);
+      pool.io.groups.values().forEach(ClientThreads::runPendingTasks);
       await(resources.shutdown(0, SHUTDOWN_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS));
-      io.groups
-          .values()
-          .forEach(
-              group ->
-                  await(
-                      group.shutdownGracefully(
-                          0, SHUTDOWN_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)));
+      if (resources.addressResolverGroup() instanceof ClusterResolver own) {
+        own.close(); // Otherwise the I/O threads would keep it.
+      }
+      pool.release();
+    }
+  }
+
+  /** The timer, the I/O threads and the computation threads of one or several clients. */
+  private static final class Pool {
+
+    private final Timer timer;
+    private final IoThreadProvider io;
+    private final EventExecutorGroup computation =
+        new DefaultEventExecutorGroup(
+            COMPUTATION_THREADS, new DefaultThreadFactory("lettuce-eventExecutorLoop", true));
+    private final AddressResolverGroup<?> resolvers;
+    private int users;
+
+    Pool(int ioThreads, Duration tick, @Nullable ClientResources network) {
+      this.timer = new RunningTimer(new RetryingTimer(tick), tick, this::afterIoThreads);
+      // Set here because ClientResources does not accept fewer than two I/O threads.
+      this.io = new IoThreadProvider(ioThreads);
+      this.resolvers = resolversOf(network);
+    }
+
+    void afterIoThreads(Runnable task) {
+      List<EventExecutor> threads = new ArrayList<>();
+      io.groups.values().forEach(group -> group.forEach(threads::add));
+      after(threads.iterator(), task);
+    }
+
+    void release() {
+      synchronized (SHARED) {
+        if (--users > 0) {
+          return;
+        }
+        SHARED.values().remove(this);
+      }
+      timer.stop();
+      shutDown(computation);
+      io.groups.values().forEach(Pool::shutDown);
+    }
+
+    private static void shutDown(EventExecutorGroup threads) {
+      await(threads.shutdownGracefully(0, SHUTDOWN_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS));
     }
   }
 
   /** Blocks until the threads have run all tasks that were submitted so far. */
   private static void runPendingTasks(EventExecutorGroup threads) {
     for (EventExecutor thread : threads) {
-      if (!thread.isShuttingDown()) { // Otherwise the client is closed for the second time.
+      if (!thread.isShuttingDown()) { // Otherwise an error has ended the thread.
         await(thread.submit(() -> {}));
       }
     }

@@ -152,14 +152,4 @@ record ConnectionOptions(
       return type == CommandType.EVALSHA || type == CommandType.EVAL ? 0 : millis;
     }
   }
-
-  /**
-   * Sets the timeout of the handshake; the options have that of commands. Changes the URI itself,
-   * because Lettuce's copy of a URI loses its Sentinels.
-   */
-  RedisURI withTimeout(RedisURI uri) {
-    uri.setTimeout(connectTimeout);
-    uri.getSentinels().forEach(sentinel -> sentinel.setTimeout(connectTimeout));
-    return uri;
-  }
 }

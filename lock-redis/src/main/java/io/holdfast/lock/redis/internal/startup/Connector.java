@@ -87,7 +87,7 @@ final class Connector {
         channels,
         requestTimeout,
         connectTimeout,
-        new NewClients(new ConnectionOptions(requestTimeout, connectTimeout, tls), null));
+        new NewClients(new ConnectionOptions(requestTimeout, connectTimeout, tls)));
   }
 
   Connector(

@@ -2,6 +2,7 @@ package io.holdfast.lock.redis.internal.startup;
 
 import io.holdfast.lock.redis.HazardPolicy;
 import io.holdfast.lock.redis.RedisNode;
+import io.holdfast.lock.redis.internal.address.HostNames;
 import io.holdfast.lock.redis.internal.connection.RedisAddress;
 import io.holdfast.lock.redis.internal.connection.RunningTimer;
 import io.holdfast.lock.redis.internal.failover.Master;
@@ -50,11 +51,14 @@ public record IndependentServers(
         HazardPolicy.WARN, RedisAddress.describe(servers), DeploymentProbe.tls(servers));
     Connector connector =
         new Connector(new Inbox.Channels("", "", ""), requestTimeout, connectTimeout, tls);
-    ClientThreads threads = ClientThreads.start(IO_THREADS, requestTimeout);
     ConnectionOptions options = new ConnectionOptions(requestTimeout, connectTimeout, tls);
+    ClientThreads threads = ClientThreads.start(IO_THREADS, options, null, null);
     RedisClient client =
         new AsyncOnlyClient(
-            threads.resources(), new RedisURI(), () -> options.singleServer(servers));
+            threads.resources(),
+            new RedisURI(),
+            new HostNames(),
+            () -> options.singleServer(servers));
     List<Master> connections = new ArrayList<>();
     for (RedisURI server : servers) {
       server.setTimeout(connectTimeout);

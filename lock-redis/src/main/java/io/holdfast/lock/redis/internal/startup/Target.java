@@ -1,6 +1,7 @@
 package io.holdfast.lock.redis.internal.startup;
 
 import io.holdfast.lock.redis.RedisLocks;
+import io.holdfast.lock.redis.internal.address.HostNames;
 import io.holdfast.lock.redis.internal.connection.IoThreads;
 import io.holdfast.lock.redis.internal.connection.RedisAddress;
 import io.holdfast.lock.redis.internal.script.Inbox;
@@ -101,10 +102,16 @@ public final class Target {
    * and differ only in the provider of Lettuce clients.
    */
   Connector.Connections connect(Inbox.Channels channels, ConnectionOptions options) {
+    return HostNames.inAttempt(
+        client == null ? Target.class : client, names -> connect(channels, options, names));
+  }
+
+  private Connector.Connections connect(
+      Inbox.Channels channels, ConnectionOptions options, HostNames names) {
     Function<ClientProvider, Connector> connectors =
         clients ->
             new Connector(channels, options.requestTimeout(), options.connectTimeout(), clients);
-    Connector withNewClients = connectors.apply(new NewClients(options, null));
+    Connector withNewClients = connectors.apply(new NewClients(options, null, names));
     if (client == null) {
       return connect(withNewClients, uris, isCluster);
     }
@@ -113,9 +120,11 @@ public final class Target {
     boolean hasCredentials = credentials != null || sentinelCredentials != null;
     try {
       ClientSettings settings = ClientSettings.of(client, isClusterClient || hasCredentials);
+      NewClients copies =
+          new NewClients(options.basedOn(client::getOptions), client.getResources(), names);
       ClientProvider clients =
-          new ApplicationClient(client, settings, clientAddress, hasCredentials, options);
-      return connect(connectors.apply(clients), settings.uris(), isClusterClient);
+          new ApplicationClient(client, settings, clientAddress, hasCredentials, copies);
+      return connect(connectors.apply(clients), settings.copyUris(), isClusterClient);
     } catch (ClientSettings.UnavailableException e) {
       Connector.Connections opened = withNewClients.through(client, clientAddress);
       LOG.warn(

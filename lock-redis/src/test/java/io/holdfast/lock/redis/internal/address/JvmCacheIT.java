@@ -7,10 +7,12 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.Security;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Shows that the real cache of this JDK keeps each spelling apart. A file with all spellings of a
@@ -20,8 +22,10 @@ class JvmCacheIT {
 
   private static final String HOSTS_FILE = "jdk.net.hosts.file";
 
-  @Test
-  void movedName_isFound_whileTheJvmStillHasTheOldAddress(@TempDir Path folder) throws Exception {
+  @ParameterizedTest(name = "the cache is switched off too late: {0}")
+  @ValueSource(booleans = {false, true})
+  void movedName_isFound_whileTheJvmStillHasTheOldAddress(
+      boolean isSwitchedOff, @TempDir Path folder) throws Exception {
     Process process =
         new ProcessBuilder(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
@@ -31,7 +35,8 @@ class JvmCacheIT {
                 "-Dsun.net.inetaddr.ttl=3600",
                 "-cp",
                 System.getProperty("java.class.path"),
-                JvmCacheIT.class.getName())
+                JvmCacheIT.class.getName(),
+                String.valueOf(isSwitchedOff))
             .redirectError(ProcessBuilder.Redirect.INHERIT)
             .start();
     try {
@@ -44,12 +49,16 @@ class JvmCacheIT {
 
   public static void main(String[] args) throws IOException {
     Path dns = Path.of(System.getProperty(HOSTS_FILE));
+    Files.writeString(dns, "127.0.0.1 db Db dB DB");
+    var unused = InetAddress.getAllByName("db"); // The JVM reads its setting now.
+    if (Boolean.parseBoolean(args[0])) {
+      Security.setProperty("networkaddress.cache.ttl", "0");
+    }
     Duration cacheTime = SystemNameService.ofThisJvm().cacheTime();
     AtomicLong now = new AtomicLong();
     SystemNameService names =
         new SystemNameService(
             InetAddress::getAllByName, dns.resolveSibling("none"), cacheTime, now::get);
-    Files.writeString(dns, "127.0.0.1 db Db dB DB");
     names.lookUp("db");
 
     Files.writeString(dns, "127.0.0.2 db Db dB DB");

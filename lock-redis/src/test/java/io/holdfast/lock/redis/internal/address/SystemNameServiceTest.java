@@ -13,11 +13,11 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 class SystemNameServiceTest {
 
@@ -40,7 +40,7 @@ class SystemNameServiceTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"locks.test, 30, 250", "Redis-0.EXAMPLE, 60, 500", "redis, 30, 1000"})
+  @CsvSource({"locks.test, 30, 1000", "Redis-0.EXAMPLE, 60, 1000", "redis, 30, 1000"})
   void lookUp_behindTheCacheOfTheJvm_getsARecentAnswer(
       String host, int cacheSeconds, long maxAgeMillis) throws Exception {
     long cacheNanos = Duration.ofSeconds(cacheSeconds).toNanos();
@@ -98,10 +98,26 @@ class SystemNameServiceTest {
         .containsExactly(InetAddress.getByAddress(new byte[] {127, 0, 0, 2}), NetUtil.LOCALHOST6);
   }
 
-  @ParameterizedTest
-  @ValueSource(ints = {-1, 0})
-  void lookUp_withACacheForeverOrNone_keepsTheSpelling(int cacheSeconds) throws Exception {
-    service(cacheSeconds, host -> FOUND).lookUp(NAME);
+  @Test
+  void lookUp_usesOneSpellingEachSecond() throws Exception {
+    SystemNameService names = service(30, host -> FOUND);
+
+    for (int i = 0; i < 600; i++) {
+      names.lookUp(NAME);
+      nanoTime += Duration.ofMillis(100).toNanos();
+    }
+
+    assertThat(Set.copyOf(asked)).hasSize(60);
+  }
+
+  @Test
+  void cacheTime_ofZero_isTheDefault_becauseTheJvmMayHaveReadTheSettingEarlier() {
+    assertThat(SystemNameService.cacheTime("0")).isEqualTo(Duration.ofSeconds(30));
+  }
+
+  @Test
+  void lookUp_withACacheForever_keepsTheSpelling() throws Exception {
+    service(-1, host -> FOUND).lookUp(NAME);
 
     assertThat(asked).containsExactly(NAME);
   }

@@ -16,6 +16,7 @@ import io.holdfast.lock.redis.testing.TestServer;
 import io.holdfast.server.embedded.FaultyRedis;
 import io.holdfast.server.embedded.InMemoryRedis;
 import io.holdfast.server.embedded.TlsCertificate;
+import io.holdfast.server.faults.LinkFault;
 import io.holdfast.server.testing.FreePort;
 import io.holdfast.server.testing.MovingHost;
 import io.lettuce.core.SslOptions;
@@ -28,6 +29,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.time.Duration;
+import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
@@ -51,7 +53,7 @@ class ClusterHostNameIT {
       return TestServer.embedded(config);
     }
 
-    /** The connect timeout is so long that only a probe can end the wait. */
+    /** The connect timeout is so long that only the limit for one address can end the wait. */
     @Test
     void tls_whenTheFirstAddressIsSilent_usesTheSecond() {
       InMemoryRedis silent = startWithTls(certificate);
@@ -70,8 +72,13 @@ class ClusterHostNameIT {
       LockClient client = connectWithTls();
 
       host.pointAt(wrong.tlsPort());
-      RawRedis.at(right.port()).command("CLIENT", "KILL", "TYPE", "normal");
-      inTime().until(host.afterLookups(2));
+      Callable<Boolean> hasReachedIt = host.afterLookups(2);
+      inTime()
+          .until(
+              () -> {
+                RawRedis.at(right.port()).command("CLIENT", "KILL", "TYPE", "normal");
+                return hasReachedIt.call();
+              });
       host.pointAt(wrong.tlsPort(), right.tlsPort());
 
       inTime().until(() -> canAcquire(client));
@@ -185,7 +192,7 @@ class ClusterHostNameIT {
     }
 
     @Test
-    void firstAddressReturns_whileTheOthersAnswerProbesButRejectTheClient_isUsedAgain() {
+    void firstAddressReturns_whileTheOthersRejectTheClient_isUsedAgain() {
       assertReturnsToTheFirstAddress(
           closed(start("--requirepass", "other")).port(),
           closed(start("--requirepass", "other")).port());
@@ -199,11 +206,23 @@ class ClusterHostNameIT {
       Lease lease = acquire(client, NAME);
 
       cutOff(first);
-      inTime().until(host.afterLookups(10));
+      inTime().until(host.afterLookups(3));
       first.heal();
 
       inTime().until(() -> canAcquire(client));
       assertThat(lease.release()).isEqualTo(ReleaseResult.RELEASED);
+    }
+
+    @Test
+    @Tag("slow")
+    void connect_whenEachAddressNeedsMoreThanASecond_succeeds() {
+      FaultyRedis first = link();
+      FaultyRedis second = link();
+      first.inject(new LinkFault.Delay(Duration.ofMillis(600)));
+      second.inject(new LinkFault.Delay(Duration.ofMillis(600)));
+      host.pointAt(first.port(), second.port());
+
+      assertThat(acquire(connectByName(), NAME).isHeld()).isTrue();
     }
 
     @Test

@@ -71,10 +71,13 @@ class HostNameIT {
     }
 
     @Test
-    void connect_whileLookupsHang_failsAfterTheConnectTimeout() {
+    void connect_whileLookupsHang_failsAfterTheTimeoutOfTheUri() {
       host.hang();
+      String uri = "redis://" + MovingHost.NAME + "?timeout=300ms";
       RedisLocks.Builder builder =
-          RedisLocks.builder().connectTimeout(Duration.ofMillis(200)).client(host.client(""));
+          RedisLocks.builder()
+              .connectTimeout(Duration.ofMillis(200))
+              .client(closed(RedisClient.create(host.resources(), uri)));
 
       assertThatThrownBy(builder::connect).hasMessageContaining("check its spelling and the DNS");
     }

@@ -52,7 +52,7 @@ class SentinelIT extends ServerFixture {
       asked.start();
       subscribed.get(30, SECONDS);
       sentinel.stop();
-      asked.query();
+      asked.query(/* isFirst= */ false);
 
       CompletionStage<Void> closed = asked.close();
 
@@ -77,7 +77,7 @@ class SentinelIT extends ServerFixture {
     inTime()
         .untilAsserted(
             () ->
-                assertThatThrownBy(stranger.query().toCompletableFuture()::join)
+                assertThatThrownBy(stranger.query(/* isFirst= */ false).toCompletableFuture()::join)
                     .hasMessageContaining("is another Sentinel now"));
     assertThat(stranger.close()).succeedsWithin(1, MINUTES);
   }

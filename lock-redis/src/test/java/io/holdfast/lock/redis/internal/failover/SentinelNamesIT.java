@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.lock.LockClient;
 import io.holdfast.lock.redis.RedisLocks;
+import io.holdfast.lock.redis.internal.address.HostNames;
 import io.holdfast.lock.redis.internal.address.PinningClient;
 import io.holdfast.lock.redis.testing.MovingMasterFixture;
 import io.holdfast.lock.redis.testing.RawRedis;
@@ -16,6 +17,8 @@ import io.holdfast.server.testing.RealRedis;
 import io.lettuce.core.RedisClient;
 import io.lettuce.core.RedisURI;
 import java.net.UnknownHostException;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -64,9 +67,19 @@ class SentinelNamesIT extends MovingMasterFixture {
     if (hangs) {
       host.hang();
     }
+    reconnectUntil(host.afterLookups(1), client); // Until then the last answer is still in use.
     at(servers.master(), "CLIENT KILL TYPE normal");
 
     inTime().until(() -> canAcquire(client));
+  }
+
+  private void reconnectUntil(Callable<Boolean> condition, LockClient client) {
+    inTime()
+        .until(
+            () -> {
+              at(servers.master(), "CLIENT KILL TYPE normal");
+              return canAcquire(client) && condition.call();
+            });
   }
 
   @Test
@@ -74,16 +87,28 @@ class SentinelNamesIT extends MovingMasterFixture {
     FaultyRedis link = closed(FaultyRedis.inFrontOf("127.0.0.1", sentinel().port()));
     MovingHost host = closed(new MovingHost(link.port()));
     RedisURI uri = RedisURI.create("redis://" + MovingHost.NAME);
-    RedisClient client = closed(new PinningClient(host.resources(), uri));
+    RedisClient client = closed(new PinningClient(host.resources(), uri, new HostNames()));
     Sentinel named = new Sentinel(client, uri, null, "main", () -> {});
-    inTime().ignoreExceptions().until(() -> named.query().toCompletableFuture().join() != null);
+    inTime()
+        .ignoreExceptions()
+        .until(() -> named.query(/* isFirst= */ false).toCompletableFuture().join() != null);
 
     host.pointAt();
+    Callable<Boolean> hasFailedLookup = host.afterLookups(1);
+    inTime().until(() -> replyOf(named).isDone() && hasFailedLookup.call());
     link.leadTo("127.0.0.1", sentinel().port());
 
-    assertThat(named.query())
+    assertThat(replyOf(named))
         .failsWithin(1, MINUTES)
         .withThrowableThat()
         .withCauseInstanceOf(UnknownHostException.class);
+  }
+
+  /** Returns the result of a query that has ended. */
+  private static CompletableFuture<Sentinel.Reply> replyOf(Sentinel sentinel) {
+    CompletableFuture<Sentinel.Reply> reply =
+        sentinel.query(/* isFirst= */ false).toCompletableFuture();
+    inTime().until(reply::isDone);
+    return reply;
   }
 }

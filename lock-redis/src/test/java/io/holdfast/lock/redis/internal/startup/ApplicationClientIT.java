@@ -135,7 +135,7 @@ class ApplicationClientIT extends ServerFixture {
     RedisURI uri = RedisURI.create("rediss-sentinel://127.0.0.1:26379#main");
     uri.getSentinels().get(0).setSsl(false);
 
-    RedisURI copy = ClientSettings.of(closed(RedisClient.create(uri)), false).uris().get(0);
+    RedisURI copy = ClientSettings.of(closed(RedisClient.create(uri)), false).copyUris().get(0);
 
     assertThat(copy.isSsl()).isTrue();
     assertThat(copy.getSentinels()).singleElement().matches(sentinel -> !sentinel.isSsl());
@@ -161,7 +161,7 @@ class ApplicationClientIT extends ServerFixture {
     RedisURI uri = RedisURI.create(server.uri());
     uri.setCredentialsProvider(new StaticCredentialsProvider("app", "pw".toCharArray()));
 
-    RedisURI copy = ClientSettings.of(closed(RedisClient.create(uri)), false).uris().get(0);
+    RedisURI copy = ClientSettings.of(closed(RedisClient.create(uri)), false).copyUris().get(0);
 
     assertThat(copy.getCredentialsProvider())
         .isInstanceOfSatisfying(

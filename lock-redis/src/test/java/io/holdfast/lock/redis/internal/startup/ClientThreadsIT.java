@@ -9,6 +9,7 @@ import io.holdfast.server.embedded.InMemoryRedis;
 import io.lettuce.core.ClientOptions;
 import io.lettuce.core.RedisClient;
 import io.lettuce.core.RedisURI;
+import io.lettuce.core.SslOptions;
 import io.lettuce.core.api.StatefulRedisConnection;
 import io.lettuce.core.codec.StringCodec;
 import io.lettuce.core.resource.Transports;
@@ -33,7 +34,12 @@ import org.junit.jupiter.api.Test;
 /** The order in which the threads of a client end. */
 class ClientThreadsIT {
 
-  private final ClientThreads threads = ClientThreads.start(2, Duration.ofSeconds(1));
+  private final ClientThreads threads =
+      ClientThreads.start(
+          2,
+          new ConnectionOptions(Duration.ofSeconds(1), Duration.ofMinutes(1), SslOptions.create()),
+          null,
+          null);
   private final RedisClient client = RedisClient.create(threads.resources());
   private final LogWarnings netty = new LogWarnings("io.netty");
   private final LogWarnings lettuce = new LogWarnings("io.lettuce");

@@ -1,0 +1,179 @@
+package io.holdfast.lock.redis.internal.address;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import java.net.InetSocketAddress;
+import java.net.SocketAddress;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a lock client knows of one host name: its last answer, in the order in which to try the
+ * addresses, and when the name may be looked up again. Thread-safe.
+ *
+ * <pre>
+ * event                  result
+ * a lookup succeeds      its answer replaces the addresses; the first stays first if it is listed
+ * a connection succeeds  its address goes to the front, and an outage ends
+ * a connection fails     its address goes to the end, and an outage begins or goes on
+ * </pre>
+ *
+ * <p>A name is looked up once in each second of the clock while an outage is new, because a
+ * failover may change the name. Otherwise it is looked up once in three seconds. Callers in between
+ * share that lookup. The periods are aligned with the clock, so that the resolver's cache merges
+ * the lookups for several ports or clients.
+ */
+final class KnownAddresses {
+
+  static final long SECOND_NANOS = Duration.ofSeconds(1).toNanos();
+  private static final long IDLE_NANOS = Duration.ofSeconds(3).toNanos();
+  private static final long LONG_OUTAGE_NANOS = Duration.ofSeconds(8).toNanos();
+
+  private record Lookup(long startedAt, CompletableFuture<List<InetSocketAddress>> answer) {}
+
+  /** A series of failures, which also ends after a pause that is longer than the idle period. */
+  private record Outage(long beganAt, long lastFailureAt) {}
+
+  @GuardedBy("this")
+  private List<InetSocketAddress> addresses = List.of();
+
+  @GuardedBy("this")
+  private @Nullable Lookup latest;
+
+  @GuardedBy("this")
+  private @Nullable Outage outage;
+
+  @GuardedBy("this")
+  private long patienceNanos = SECOND_NANOS;
+
+  @GuardedBy("this")
+  private int silences;
+
+  /** Returns the last answer in the order in which to try it; empty before the first answer. */
+  synchronized List<InetSocketAddress> addresses() {
+    return addresses;
+  }
+
+  /** Returns the answer of this period's lookup, and starts that lookup if there is none yet. */
+  CompletionStage<List<InetSocketAddress>> lookUp(
+      long now, Supplier<CompletionStage<List<InetSocketAddress>>> resolver) {
+    return lookUp(now, resolver, isNewOutage(now) ? SECOND_NANOS : IDLE_NANOS);
+  }
+
+  /** Does the same with a period of one second, which is the shortest. */
+  CompletionStage<List<InetSocketAddress>> lookUpSoon(
+      long now, Supplier<CompletionStage<List<InetSocketAddress>>> resolver) {
+    return lookUp(now, resolver, SECOND_NANOS);
+  }
+
+  private CompletionStage<List<InetSocketAddress>> lookUp(
+      long now, Supplier<CompletionStage<List<InetSocketAddress>>> resolver, long periodNanos) {
+    Lookup lookup = new Lookup(now, new CompletableFuture<>());
+    synchronized (this) {
+      if (latest != null && nanosUntilNext(now, periodNanos) > 0) {
+        return latest.answer().thenApply(this::ordered);
+      }
+      latest = lookup;
+    }
+    // In a stage, so that the answer completes whatever the resolver throws.
+    CompletableFuture.completedStage(resolver)
+        .thenCompose(Supplier::get)
+        .whenComplete(
+            (answer, failure) -> {
+              if (failure == null) {
+                lookup.answer().complete(remember(answer));
+              } else {
+                lookupFailed(now);
+                lookup.answer().completeExceptionally(failure);
+              }
+            });
+    return lookup.answer();
+  }
+
+  /** Returns the rest of the period that has had a lookup; zero or less if it is over. */
+  synchronized long nanosUntilNext(long now, long periodNanos) {
+    return latest == null
+        ? 0
+        : (Math.floorDiv(latest.startedAt(), periodNanos) + 1) * periodNanos - now;
+  }
+
+  /** Returns whether an outage goes on, and the latest lookup has started after its beginning. */
+  synchronized boolean hasLookupInOutage(long now) {
+    Outage current = outageAt(now);
+    return current != null && latest != null && latest.startedAt() - current.beganAt() >= 0;
+  }
+
+  private boolean isNewOutage(long now) {
+    Outage current = outageAt(now);
+    return current != null && now - current.beganAt() < LONG_OUTAGE_NANOS;
+  }
+
+  private synchronized @Nullable Outage outageAt(long now) {
+    return outage != null && now - outage.lastFailureAt() <= IDLE_NANOS ? outage : null;
+  }
+
+  private synchronized List<InetSocketAddress> remember(List<InetSocketAddress> answer) {
+    addresses = ordered(answer);
+    return addresses;
+  }
+
+  private synchronized List<InetSocketAddress> ordered(List<InetSocketAddress> answer) {
+    if (Set.copyOf(addresses).equals(Set.copyOf(answer))) {
+      return addresses;
+    }
+    return addresses.isEmpty() ? answer : startingWith(addresses.get(0), answer);
+  }
+
+  private static List<InetSocketAddress> startingWith(
+      SocketAddress first, List<InetSocketAddress> all) {
+    return all.stream().sorted(Comparator.comparing(next -> !next.equals(first))).toList();
+  }
+
+  /** A name without any address may belong to a container that is about to start. */
+  private synchronized void lookupFailed(long now) {
+    if (addresses.isEmpty()) {
+      extendOutage(now);
+    }
+  }
+
+  private synchronized void extendOutage(long now) {
+    Outage current = outageAt(now);
+    outage = new Outage(current == null ? now : current.beganAt(), now);
+  }
+
+  synchronized void succeeded(SocketAddress address) {
+    addresses = startingWith(address, addresses);
+    outage = null;
+  }
+
+  synchronized void failed(SocketAddress address, long now) {
+    addresses = addresses.stream().sorted(Comparator.comparing(address::equals)).toList();
+    extendOutage(now);
+  }
+
+  // ---- for a cluster, which tries one address at a time
+
+  /** Returns how long to wait for a reply before the next address is tried. */
+  synchronized long patienceNanos() {
+    return patienceNanos;
+  }
+
+  /** Doubles the patience when each address has been silent, because all may just be slow. */
+  synchronized void timedOut(SocketAddress address, long waitedNanos) {
+    if (addresses.indexOf(address) == 0 && ++silences >= addresses.size()) {
+      silences = 0;
+      patienceNanos = Math.max(patienceNanos, 2 * waitedNanos);
+    }
+  }
+
+  /** Keeps the patience that this server needs, so that its next connection succeeds at once. */
+  synchronized void replied(long waitedNanos) {
+    silences = 0;
+    patienceNanos = Math.max(SECOND_NANOS, 2 * waitedNanos);
+  }
+}
