@@ -6,30 +6,38 @@ import io.holdfast.lock.redis.internal.connection.FailureListener.Reason;
 import io.holdfast.lock.redis.internal.connection.Failures;
 import io.holdfast.lock.redis.internal.connection.KeepAlive;
 import io.holdfast.lock.redis.internal.connection.NettyTimeSource;
+import io.holdfast.lock.redis.internal.connection.RunningTimer;
 import io.holdfast.lock.redis.internal.script.Inbox;
 import io.holdfast.lock.redis.internal.script.ServerProfile;
+import io.lettuce.core.RedisChannelHandler;
 import io.lettuce.core.cluster.RedisClusterClient;
+import io.lettuce.core.cluster.models.partitions.ClusterPartitionParser;
+import io.lettuce.core.cluster.models.partitions.Partitions;
+import io.lettuce.core.cluster.models.partitions.RedisClusterNode;
 import io.lettuce.core.codec.StringCodec;
 import io.lettuce.core.pubsub.RedisPubSubAdapter;
 import io.lettuce.core.pubsub.StatefulRedisPubSubConnection;
 import java.time.Duration;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * The inbox of a cluster client. The nodes of a cluster forward messages to each other, so it may
  * subscribe to any of them. Lettuce opens a lost connection again; this class replaces a silent
- * one.
+ * one, and one whose node has left the cluster.
  */
 public final class ClusterInbox implements Inbox, Reconnector.Owner<ClusterInbox.Subscriber> {
 
   private static final Logger LOG = LoggerFactory.getLogger(ClusterInbox.class);
   private static final Duration MAX_BACKOFF = Duration.ofSeconds(1);
   private static final Duration ATTEMPT_INTERVAL = Duration.ofSeconds(5);
+  private static final Duration MEMBERSHIP_INTERVAL = Duration.ofSeconds(5);
 
   private final Channels channels;
   private final RedisClusterClient client;
@@ -96,16 +104,64 @@ public final class ClusterInbox implements Inbox, Reconnector.Owner<ClusterInbox
             }
           }
         });
-    KeepAlive.start(subscriber.connection, () -> replace(subscriber));
+    KeepAlive.start(
+        subscriber.connection,
+        () -> replace(subscriber, Failures.silent(endpoint.address()).getMessage()));
+    watchMembership(subscriber);
     return subscriber.connection.async().subscribe(channels.all().toArray(String[]::new));
   }
 
-  private void replace(Subscriber silent) {
-    if (subscribers.replace(silent, Reason.INCOMPLETE)) {
-      LOG.warn(
-          "Connecting to {} again: {}",
-          endpoint.address(),
-          Failures.silent(endpoint.address()).getMessage());
+  /**
+   * A node that was removed keeps its connections and replies to PING, but gets no more messages.
+   * The client may send it no request that would show this. With RESP2 a subscriber cannot ask.
+   */
+  private void watchMembership(Subscriber subscriber) {
+    RunningTimer.realTime(client.getResources().timer())
+        .schedule(
+            MEMBERSHIP_INTERVAL,
+            () -> {
+              if (!((RedisChannelHandler<?, ?>) subscriber.connection).isClosed()) {
+                // In a stage, so that the checks go on whatever it throws.
+                CompletableFuture.completedStage(subscriber)
+                    .thenCompose(this::leaveIfRemoved)
+                    .whenComplete((checked, failure) -> watchMembership(subscriber));
+              }
+            });
+  }
+
+  private CompletionStage<Void> leaveIfRemoved(Subscriber subscriber) {
+    return subscriber
+        .connection
+        .async()
+        .clusterNodes()
+        // Not on the I/O thread, because Lettuce may look up host names for a refresh.
+        .thenComposeAsync(
+            nodes ->
+                isRemoved(ClusterPartitionParser.parse(nodes), client.getPartitions())
+                    ? client // First, because Lettuce would choose that node again.
+                        .refreshPartitionsAsync()
+                        .thenRun(
+                            () -> replace(subscriber, "the node for messages has left the cluster"))
+                    : CompletableFuture.completedStage(null),
+            client.getResources().eventExecutorGroup());
+  }
+
+  /** Returns whether the reporting node was reset, or whether the other nodes have forgotten it. */
+  static boolean isRemoved(Partitions report, Partitions cluster) {
+    return (hasSlots(cluster) && !hasSlots(report))
+        || report.stream()
+            .filter(node -> node.is(RedisClusterNode.NodeFlag.MYSELF))
+            .anyMatch(node -> cluster.getPartitionByNodeId(node.getNodeId()) == null);
+  }
+
+  /** Returns whether any of the nodes serves a slot. */
+  public static boolean hasSlots(Partitions nodes) {
+    return nodes.stream().anyMatch(node -> !node.getSlots().isEmpty());
+  }
+
+  private void replace(Subscriber useless, @Nullable String cause) {
+    if (subscribers.replace(useless, Reason.INCOMPLETE)) {
+      LOG.warn("Connecting to {} again: {}", endpoint.address(), cause);
     }
   }
 

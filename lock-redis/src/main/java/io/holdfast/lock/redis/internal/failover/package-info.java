@@ -1,6 +1,6 @@
 /**
  * Finds the master of a deployment, notices when it is lost, and connects to the next one. Uses
- * {@code connection} and {@code script}, and knows nothing of locks.
+ * {@code address}, {@code connection} and {@code script}, and knows nothing of locks.
  *
  * <h2>One master</h2>
  *
@@ -88,8 +88,8 @@
  * with a later failover instead of waiting for the node that is down. When a node replies that the
  * cluster is down, it starts Lettuce's own refresh. Any change of the masters counts as a change of
  * all keys. {@code ClusterInbox} subscribes at any node, because nodes forward messages to each
- * other, and replaces a connection that has become silent. {@code ClusterResolver} gives Lettuce a
- * working address of each host name, also while DNS is down.
+ * other, and replaces a connection that is silent or whose node has left. {@code ClusterResolver}
+ * in {@code address} gives Lettuce a working address of each host name.
  */
 @NullMarked
 package io.holdfast.lock.redis.internal.failover;

@@ -1,5 +1,7 @@
 package io.holdfast.lock.redis.internal.startup;
 
+import static io.holdfast.lock.redis.internal.failover.ClusterInbox.hasSlots;
+
 import io.lettuce.core.RedisURI;
 import io.lettuce.core.cluster.RedisClusterClient;
 import io.lettuce.core.cluster.models.partitions.Partitions;
@@ -33,9 +35,5 @@ final class ClusterClient extends RedisClusterClient {
     return current != null && hasSlots(current)
         ? current.clone()
         : super.determinePartitions(current, reports);
-  }
-
-  private static boolean hasSlots(Partitions nodes) {
-    return nodes.stream().anyMatch(node -> !node.getSlots().isEmpty());
   }
 }
