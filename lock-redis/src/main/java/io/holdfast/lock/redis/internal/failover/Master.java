@@ -46,7 +46,7 @@ public final class Master implements ScriptExecutor, RedisNode, Reconnector.Owne
 
   private static final Logger LOG = LoggerFactory.getLogger(Master.class);
 
-  private static final Duration MAX_BACKOFF = Duration.ofMillis(400);
+  static final Duration MAX_BACKOFF = Duration.ofMillis(400);
 
   /** Overlapping attempts: at most this many, each of which may take the whole connect timeout. */
   private static final int MAX_CONCURRENT_ATTEMPTS = 10;

@@ -54,6 +54,12 @@ final class Sentinel implements Reconnector.Owner<Sentinel.Events> {
 
   private static final Duration ATTEMPT_INTERVAL = Duration.ofSeconds(10);
 
+  /**
+   * The channels of the events that can announce a new master. Not all channels, because behind a
+   * proxy the port of a Sentinel may also carry the messages of applications.
+   */
+  private static final String EVENTS = "+*";
+
   /** Another Sentinel of the same master. */
   record Peer(String host, int port, String id) {}
 
@@ -84,8 +90,8 @@ final class Sentinel implements Reconnector.Owner<Sentinel.Events> {
    * Creates an object that has not connected yet.
    *
    * @param expectedId the ID that another Sentinel has reported; null if the address is configured
-   * @param onEvent runs at each event, when the subscription is lost, and after each reconnect
-   *     because events may have been missed; must not block
+   * @param onEvent runs at each event about the master, when the subscription is lost, and after
+   *     each reconnect because events may have been missed; must not block
    */
   Sentinel(
       RedisClient client,
@@ -118,11 +124,30 @@ final class Sentinel implements Reconnector.Owner<Sentinel.Events> {
     CompletionStage<Reply> reply =
         CompletableFuture.completedStage(uri)
             .thenApply(any -> HostName.of(client, uri))
-            .thenCompose(name -> name.isEmpty() ? queryAt(null, expectedId) : query(name.get()));
+            .thenCompose(name -> name.isEmpty() ? queryAt(null, expectedId) : query(name.get()))
+            .exceptionallyCompose(failure -> CompletableFuture.failedStage(explained(failure)));
     Duration timeout =
         isFirst ? Collections.max(List.of(REPLY_TIMEOUT, uri.getTimeout())) : REPLY_TIMEOUT;
     return Timeouts.copy(
         reply, time, timeout, late -> late.completeExceptionally(new TimeoutException()));
+  }
+
+  /** Adds advice if the Sentinel rejects the login. The URI's password is that of the master. */
+  private Throwable explained(Throwable failure) {
+    if (Failures.root(failure) instanceof RedisCommandExecutionException refusal) {
+      String code = String.valueOf(refusal.getMessage()).split(" ", 2)[0];
+      if (code.equals("NOAUTH") || code.equals("WRONGPASS")) {
+        return BackendException.permanentFailure(
+            ("The Sentinel at %s:%s said %s: Sentinels have their own user name and password. Set"
+                    + " them with sentinelCredentials(...); in Spring Boot with"
+                    + " holdfast.lock.redis.sentinel.username and .password, or"
+                    + " spring.data.redis.sentinel.username and .password without a URI for locks;"
+                    + " for the command with --sentinel-user and HOLDFAST_SENTINEL_PASSWORD")
+                .formatted(uri.getHost(), uri.getPort(), code),
+            refusal);
+      }
+    }
+    return failure;
   }
 
   /** Without DNS, believes only the Sentinel to which the name has led before. */
@@ -285,7 +310,7 @@ final class Sentinel implements Reconnector.Owner<Sentinel.Events> {
 
   // ---- events
 
-  /** A connection that is subscribed to all events. */
+  /** A connection that is subscribed to the events. */
   record Events(StatefulRedisPubSubConnection<String, String> connection)
       implements Reconnector.Connection {
 
@@ -319,7 +344,9 @@ final class Sentinel implements Reconnector.Owner<Sentinel.Events> {
               new RedisPubSubAdapter<String, String>() {
                 @Override
                 public void message(String pattern, String event, String details) {
-                  onEvent.run();
+                  if ((" " + details + " ").contains(" " + masterName + " ")) {
+                    onEvent.run();
+                  }
                 }
               });
           connection.addListener(
@@ -330,7 +357,7 @@ final class Sentinel implements Reconnector.Owner<Sentinel.Events> {
                 }
               });
           KeepAlive.start(connection, () -> onLost(opened));
-          return Reconnector.endIfFailed(connection.async().psubscribe("*"), opened::end)
+          return Reconnector.endIfFailed(connection.async().psubscribe(EVENTS), opened::end)
               .thenApply(subscribed -> opened);
         });
   }
@@ -360,8 +387,13 @@ final class Sentinel implements Reconnector.Owner<Sentinel.Events> {
    */
   @Override
   public void failed(Throwable cause) {
-    if (Failures.root(cause) instanceof RedisCommandExecutionException refusal
-        && refused.compareAndSet(false, true)) {
+    if (!(Failures.root(cause) instanceof RedisCommandExecutionException refusal)
+        || !refused.compareAndSet(false, true)) {
+      return;
+    }
+    if (explained(refusal) instanceof BackendException login) {
+      LOG.warn("{}", login.getMessage());
+    } else {
       LOG.warn(
           "The Sentinel at {}:{} does not report failovers ({}): the client notices them later."
               + " Allow its user +psubscribe and the channels &*",

@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
  * <p>Peers are only a fallback, because the URI is what the operator has chosen, and what a new
  * client would use. The addresses that Sentinels announce may also be out of a client's reach.
  */
-final class SentinelGroup {
+final class SentinelGroup implements SentinelRoute.Sentinels {
 
   private static final Logger LOG = LoggerFactory.getLogger(SentinelGroup.class);
 
@@ -35,8 +35,8 @@ final class SentinelGroup {
 
   private final RedisClient client;
   private final RedisURI uri;
-  private final Runnable onEvent;
   private final List<Sentinel> configured;
+  private volatile Runnable onEvent = () -> {};
 
   // All guarded by this. No Sentinel is started or closed while holding the lock.
   private final Map<Sentinel.Peer, Sentinel> discovered = new HashMap<>();
@@ -50,27 +50,26 @@ final class SentinelGroup {
   private boolean hasAnswered;
   private boolean closed;
 
-  /**
-   * Creates a group that has not connected yet.
-   *
-   * @param onEvent runs whenever the Sentinels should be queried; must not block
-   */
-  SentinelGroup(RedisClient client, RedisURI uri, Runnable onEvent) {
+  /** Creates a group that has not connected yet. */
+  SentinelGroup(RedisClient client, RedisURI uri) {
     this.client = client;
     this.uri = uri;
-    this.onEvent = onEvent;
     this.configured =
         uri.getSentinels().stream()
-            .map(one -> new Sentinel(client, one, null, uri.getSentinelMasterId(), onEvent))
+            .map(
+                one ->
+                    new Sentinel(client, one, null, uri.getSentinelMasterId(), () -> onEvent.run()))
             .toList();
   }
 
-  void start() {
+  @Override
+  public void start(Runnable onEvent) {
+    this.onEvent = onEvent;
     configured.forEach(Sentinel::start);
   }
 
-  /** Asks each Sentinel for the address of the master. */
-  List<CompletionStage<SentinelRoute.MasterAddress>> query() {
+  @Override
+  public List<CompletionStage<SentinelRoute.MasterAddress>> query() {
     boolean isFirst;
     synchronized (this) {
       isFirst = !hasAnswered;
@@ -177,7 +176,8 @@ final class SentinelGroup {
   }
 
   /** Closes all connections, and blocks as {@link Closing#await} does. */
-  void close() {
+  @Override
+  public void close() {
     synchronized (this) {
       closed = true;
     }

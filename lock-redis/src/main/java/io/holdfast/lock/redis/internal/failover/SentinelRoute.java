@@ -3,6 +3,7 @@ package io.holdfast.lock.redis.internal.failover;
 import io.holdfast.lock.redis.internal.connection.Failures;
 import io.holdfast.lock.redis.internal.connection.NettyTimeSource;
 import io.holdfast.lock.spi.BackendException;
+import io.holdfast.lock.spi.TimeSource;
 import io.lettuce.core.RedisClient;
 import io.lettuce.core.RedisURI;
 import java.time.Duration;
@@ -13,16 +14,20 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Finds the current master by querying Sentinels.
  *
  * <p>All Sentinels are queried in parallel whenever a connection is opened and whenever one of them
- * publishes any event. The event {@code +switch-master} alone is not enough: in a planned failover
- * it is published only after all other replicas have been reconfigured, and until then the old
- * master accepts writes. Sentinels may disagree for a while; the reply with the highest
- * configuration epoch wins.
+ * publishes any event about the master. The event {@code +switch-master} alone is not enough: in a
+ * planned failover it is published only after all other replicas have been reconfigured, and until
+ * then the old master accepts writes. Sentinels may disagree for a while; the reply with the
+ * highest configuration epoch wins.
+ *
+ * <p>The events of a failover are followed at once. A longer series of events, or of retries,
+ * causes two queries a second.
  */
 public final class SentinelRoute implements Route {
 
@@ -52,6 +57,21 @@ public final class SentinelRoute implements Route {
     }
   }
 
+  /** The Sentinels to query. */
+  interface Sentinels {
+    /**
+     * Subscribes to their events.
+     *
+     * @param onEvent runs whenever the Sentinels should be queried; must not block
+     */
+    void start(Runnable onEvent);
+
+    /** Asks each Sentinel for the address of the master. */
+    List<CompletionStage<MasterAddress>> query();
+
+    void close();
+  }
+
   /** How long a reported address is used without querying the Sentinels again. */
   private static final long RECENT_MOVE_NANOS = Duration.ofMillis(300).toNanos();
 
@@ -60,18 +80,42 @@ public final class SentinelRoute implements Route {
 
   private static final Duration RETRY_DELAY = Duration.ofMillis(500);
 
-  private final RedisClient client;
+  /** The queries that may follow each other without that delay; more than a failover needs. */
+  private static final int BURST = 30;
+
   private final RedisURI uri;
   private final String description;
-  private final SentinelGroup sentinels;
+  private final Function<RedisURI, Destination> destinations;
+  private final Sentinels sentinels;
+  private final TimeSource time;
   private final KnownMaster known = new KnownMaster();
   private final AtomicBoolean refreshing = new AtomicBoolean();
   private final AtomicBoolean refreshAgain = new AtomicBoolean();
+  private final AtomicBoolean isRetryPending = new AtomicBoolean();
   private volatile Runnable onMoved = () -> {};
-  private final NettyTimeSource time;
   private volatile long movedAt;
   private volatile long lastEventAt;
   private volatile boolean closed;
+
+  /** The earliest time for the last refresh. Written only by the thread that has begun one. */
+  private volatile long refreshDueAt;
+
+  SentinelRoute(
+      RedisURI uri,
+      String description,
+      Function<RedisURI, Destination> destinations,
+      Sentinels sentinels,
+      TimeSource time) {
+    this.uri = uri;
+    this.description = description;
+    this.destinations = destinations;
+    this.sentinels = sentinels;
+    this.time = time;
+    this.lastEventAt = time.nanoTime() - FAILOVER_NANOS;
+    this.movedAt = time.nanoTime() - RECENT_MOVE_NANOS;
+    this.refreshDueAt = time.nanoTime() - BURST * RETRY_DELAY.toNanos();
+    sentinels.start(this::onEvent);
+  }
 
   /**
    * Subscribes to the events of all Sentinels.
@@ -79,15 +123,13 @@ public final class SentinelRoute implements Route {
    * @param uri names the Sentinels and has the settings for the connection to the master
    * @param description the address for messages
    */
-  public SentinelRoute(RedisClient client, RedisURI uri, String description) {
-    this.client = client;
-    this.uri = uri;
-    this.description = description;
-    this.time = new NettyTimeSource(client.getResources().timer());
-    this.lastEventAt = System.nanoTime() - FAILOVER_NANOS;
-    this.movedAt = System.nanoTime() - RECENT_MOVE_NANOS;
-    this.sentinels = new SentinelGroup(client, uri, this::onEvent);
-    sentinels.start();
+  public static SentinelRoute start(RedisClient client, RedisURI uri, String description) {
+    return new SentinelRoute(
+        uri,
+        description,
+        master -> Destination.at(client, master),
+        new SentinelGroup(client, uri),
+        new NettyTimeSource(client.getResources().timer()));
   }
 
   @Override
@@ -113,7 +155,7 @@ public final class SentinelRoute implements Route {
   @Override
   public CompletionStage<Destination> find() {
     MasterAddress latest = known.latest();
-    return latest != null && System.nanoTime() - movedAt < RECENT_MOVE_NANOS
+    return latest != null && time.nanoTime() - movedAt < RECENT_MOVE_NANOS
         ? CompletableFuture.completedStage(destination(latest))
         : requestMaster().thenApply(this::destination);
   }
@@ -127,12 +169,12 @@ public final class SentinelRoute implements Route {
 
   private Destination destination(MasterAddress master) {
     RedisURI there = RedisURI.builder(uri).withHost(master.host()).withPort(master.port()).build();
-    return Destination.at(client, there);
+    return destinations.apply(there);
   }
 
   /** Any event may indicate a change of the master. */
   private void onEvent() {
-    lastEventAt = System.nanoTime();
+    lastEventAt = time.nanoTime();
     refresh();
   }
 
@@ -140,18 +182,33 @@ public final class SentinelRoute implements Route {
   private void refresh() {
     refreshAgain.set(true);
     if (!closed && refreshing.compareAndSet(false, true)) {
-      refreshAgain.set(false);
-      // In a stage, so that later events are handled whatever it throws.
-      CompletableFuture.completedStage(this)
-          .thenCompose(SentinelRoute::requestMaster)
-          .whenComplete(
-              (master, failure) -> {
-                refreshing.set(false);
-                if (refreshAgain.get()) {
-                  refresh();
-                }
-              });
+      long now = time.nanoTime();
+      long stepNanos = RETRY_DELAY.toNanos();
+      long waitNanos = Math.max(refreshDueAt - now, -BURST * stepNanos) + stepNanos;
+      refreshDueAt = now + waitNanos;
+      if (waitNanos > 0) {
+        time.schedule(Duration.ofNanos(waitNanos), this::refreshNow);
+      } else {
+        refreshNow();
+      }
     }
+  }
+
+  private void refreshNow() {
+    if (closed) {
+      return;
+    }
+    refreshAgain.set(false);
+    // In a stage, so that later events are handled whatever it throws.
+    CompletableFuture.completedStage(this)
+        .thenCompose(SentinelRoute::requestMaster)
+        .whenComplete(
+            (master, failure) -> {
+              refreshing.set(false);
+              if (refreshAgain.get()) {
+                refresh();
+              }
+            });
   }
 
   /**
@@ -194,11 +251,17 @@ public final class SentinelRoute implements Route {
 
   /**
    * Queries again during a failover. A Sentinel that has failed or was unclear may be the only one
-   * that knows the new master.
+   * that knows the new master. All queries that end meanwhile share one retry.
    */
   private void retryDuringFailover() {
-    if (System.nanoTime() - lastEventAt < FAILOVER_NANOS) {
-      time.schedule(RETRY_DELAY, this::refresh);
+    if (time.nanoTime() - lastEventAt < FAILOVER_NANOS
+        && isRetryPending.compareAndSet(false, true)) {
+      time.schedule(
+          RETRY_DELAY,
+          () -> {
+            isRetryPending.set(false);
+            refresh();
+          });
     }
   }
 
@@ -233,7 +296,7 @@ public final class SentinelRoute implements Route {
   }
 
   private void moved() {
-    movedAt = System.nanoTime();
+    movedAt = time.nanoTime();
     onMoved.run();
   }
 

@@ -160,7 +160,7 @@ final class Connector {
     Route route =
         uri.getSentinels().isEmpty()
             ? clients.routeTo(client, uri)
-            : new SentinelRoute(client, uri, description);
+            : SentinelRoute.start(client, uri, description);
     Runnable end =
         () -> {
           route.close();

@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
@@ -62,6 +63,26 @@ class SentinelIT extends ServerFixture {
       sentinel.resume();
       assertThat(closed).succeedsWithin(30, SECONDS);
     }
+  }
+
+  /** A proxy may serve the Sentinel's commands and the application's data on one port. */
+  @Test
+  void messagesOfOthers_areNoEvents() {
+    AtomicInteger events = new AtomicInteger();
+    RedisClient client = closed(RedisClient.create());
+    Sentinel shared =
+        new Sentinel(client, RedisURI.create(server.uri()), null, "main", events::incrementAndGet);
+    shared.start();
+    inTime().until(() -> events.get() == 1);
+
+    command("PUBLISH", "orders", "main");
+    command("PUBLISH", "+4930123456", "hello");
+    command("PUBLISH", "+sdown", "master main-2 127.0.0.1 6379");
+    command("PUBLISH", "+promoted-slave", "slave 127.0.0.1:1 127.0.0.1 1 @ main 127.0.0.1 2");
+
+    inTime().until(() -> events.get() > 1);
+    assertThat(shared.close()).succeedsWithin(1, MINUTES);
+    assertThat(events).hasValue(2);
   }
 
   @Test

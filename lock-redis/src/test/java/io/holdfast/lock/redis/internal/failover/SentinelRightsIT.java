@@ -2,6 +2,7 @@ package io.holdfast.lock.redis.internal.failover;
 
 import static io.holdfast.lock.redis.testing.ReplicatedServers.inTime;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.holdfast.lock.redis.RedisLocks;
 import io.holdfast.lock.redis.testing.LogWarnings;
@@ -14,6 +15,8 @@ import io.lettuce.core.RedisCredentialsProvider;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** A user of a Sentinel that may ask for the master, but not subscribe to its events. */
 @DisplayName("[real] Sentinel")
@@ -47,6 +50,30 @@ class SentinelRightsIT extends ServerFixture {
           .asString()
           .contains("does not report failovers", "'psubscribe'", "+psubscribe");
     }
+  }
+
+  @ParameterizedTest
+  @CsvSource({", NOAUTH", "wr0ng, WRONGPASS"})
+  void sentinelThatRejectsTheLogin_isReportedWithTheSettingsForItsPassword(
+      String password, String code) {
+    RealRedis sentinel = closed(RealRedis.startSentinel(server.port(), "requirepass s3cret"));
+    RedisLocks.Builder builder =
+        RedisLocks.builder()
+            .uri("redis-sentinel://s3cret@127.0.0.1:%d#main".formatted(sentinel.port()));
+    if (password != null) {
+      builder.sentinelCredentials(
+          RedisCredentialsProvider.from(() -> RedisCredentials.just(null, password)));
+    }
+    LogWarnings log = closed(new LogWarnings("io.holdfast.lock.redis.internal.failover.Sentinel"));
+
+    assertThatThrownBy(builder::connect)
+        .hasMessageContainingAll(
+            "The Sentinel at 127.0.0.1:%d said %s".formatted(sentinel.port(), code),
+            "sentinelCredentials",
+            "holdfast.lock.redis.sentinel.username and .password",
+            "HOLDFAST_SENTINEL_PASSWORD")
+        .hasMessageNotContainingAny("s3cret", "wr0ng");
+    assertThat(log.soFar()).noneMatch(line -> line.contains("+psubscribe"));
   }
 
   private static long connectionsOfUser(RawRedis sentinel) {
