@@ -12,10 +12,14 @@ import io.holdfast.lock.redis.testing.RawRedis;
 import io.holdfast.lock.redis.testing.RealCluster;
 import io.holdfast.server.testing.FreePort;
 import io.holdfast.server.testing.RealRedis;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.time.Duration;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIf;
 
 /**
@@ -61,9 +65,34 @@ class SingleShardClusterIT extends MatrixFixture {
     assertThat(canAcquire(client, NAME)).as("the first attempt").isTrue();
   }
 
+  /** Behind NAT, nothing answers at the announced address. */
+  @Test
+  @Timeout(60)
+  void masterWithASilentAddress_isUsedLongBeforeTheConnectTimeout() throws IOException {
+    ServerSocket silent = closed(new ServerSocket(0, 50, InetAddress.getLoopbackAddress()));
+    RealRedis redis = startAnnouncing(silent.getLocalPort());
+
+    LockClient client =
+        settings()
+            .uri(redis.uri())
+            .requestTimeout(Duration.ofSeconds(2))
+            .connectTimeout(Duration.ofMinutes(10))
+            .connect();
+
+    inTime().until(() -> canAcquire(client, NAME));
+  }
+
   /** A container announces an address that exists in its own network only. */
   @Test
   void masterWithUnreachableAddress_isUsedAtItsConfiguredOne() {
+    RealRedis redis = startAnnouncing(FreePort.next());
+
+    LockClient client = patient().uri(redis.uri()).connect();
+
+    assertThat(canAcquire(client, NAME)).isTrue();
+  }
+
+  private RealRedis startAnnouncing(int port) {
     RealRedis redis =
         closed(
             RealRedis.start(
@@ -72,12 +101,9 @@ class SingleShardClusterIT extends MatrixFixture {
                 "--cluster-announce-ip",
                 "127.0.0.1",
                 "--cluster-announce-port",
-                Integer.toString(FreePort.next())));
+                Integer.toString(port)));
     RawRedis.at(redis.port()).command("CLUSTER", "ADDSLOTSRANGE", "0", "16383");
     inTime().until(() -> RawRedis.at(redis.port()).command("CLUSTER", "INFO").contains("state:ok"));
-
-    LockClient client = patient().uri(redis.uri()).connect();
-
-    assertThat(canAcquire(client, NAME)).isTrue();
+    return redis;
   }
 }

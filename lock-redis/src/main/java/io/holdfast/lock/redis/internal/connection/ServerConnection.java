@@ -7,6 +7,7 @@ import io.holdfast.lock.redis.internal.script.ClockStepDetector;
 import io.lettuce.core.RedisChannelHandler;
 import io.lettuce.core.api.StatefulRedisConnection;
 import io.lettuce.core.api.push.PushMessage;
+import io.lettuce.core.cluster.api.async.RedisClusterAsyncCommands;
 import io.lettuce.core.protocol.CommandType;
 import java.time.Duration;
 import java.util.List;
@@ -64,6 +65,11 @@ public final class ServerConnection extends CommandConnection {
     CompletionStage<List<String>> reply =
         connection.async().dispatch(CommandType.HELLO, new FlatOutput());
     return reply.thenApply(ServerHello::parse);
+  }
+
+  /** Returns the reply to CLUSTER NODES. */
+  public CompletionStage<String> clusterNodes() {
+    return send(RedisClusterAsyncCommands::clusterNodes);
   }
 
   /** Reads what {@link RedisNode#facts} returns. */

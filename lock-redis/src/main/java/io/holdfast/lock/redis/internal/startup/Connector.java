@@ -106,21 +106,25 @@ final class Connector {
    * cluster, connects to the cluster, also if it has a single master: that may change.
    */
   Connections toServer(RedisURI uri) {
-    Connections opened = toMaster(uri);
+    ClientProvider.Provided<RedisClient> provided = clients.singleServer(uri);
+    Connections opened = toMaster(provided, uri);
     if (opened.masters() > 1) {
       opened.close();
       return toCluster(List.of(uri));
     }
     // A cluster client always uses database 0.
-    return opened.masters() == 1 && uri.getDatabase() == 0 ? orCluster(opened, uri) : opened;
+    return opened.masters() == 1 && uri.getDatabase() == 0
+        ? orCluster(opened, provided.client(), uri)
+        : opened;
   }
 
   /**
    * Connects to a cluster with a single master. Keeps the open connection to it if the master
    * cannot be reached at the address that it announces, for example from outside its container.
    */
-  private Connections orCluster(Connections opened, RedisURI uri) {
+  private Connections orCluster(Connections opened, RedisClient client, RedisURI uri) {
     try {
+      AnnouncedAddress.requireReachable((Master) opened.redis(), client, uri, requestTimeout);
       Connections cluster = toCluster(List.of(uri));
       try {
         requireReply(cluster);
@@ -153,8 +157,7 @@ final class Connector {
     }
   }
 
-  private Connections toMaster(RedisURI uri) {
-    ClientProvider.Provided<RedisClient> provided = clients.singleServer(uri);
+  private Connections toMaster(ClientProvider.Provided<RedisClient> provided, RedisURI uri) {
     RedisClient client = provided.client();
     String description = clients.describe(List.of(uri));
     Route route =
