@@ -10,7 +10,6 @@ import io.holdfast.lock.spring.internal.method.LockOperation;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CancellationException;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -208,7 +207,9 @@ public final class CallLease {
   CompletionStage<?> closeAsync() {
     noteSuccess();
     RunEnd end = runEnd;
-    return end == null ? leaveAsync() : end.record(failure).thenCompose(recorded -> leaveAsync());
+    return end == null
+        ? SharedLease.leaveAll(leases)
+        : end.record(failure).thenCompose(recorded -> SharedLease.leaveAll(leases));
   }
 
   /** A call that has failed may be repeated within the transaction that keeps its lease. */
@@ -222,15 +223,6 @@ public final class CallLease {
 
   private boolean isOfOuterCall(SharedLease shared) {
     return outer != null && (outer.leases.contains(shared) || outer.isOfOuterCall(shared));
-  }
-
-  private CompletionStage<?> leaveAsync() {
-    return leases.size() == 1
-        ? leases.get(0).leaveAsync()
-        : CompletableFuture.allOf(
-            leases.stream()
-                .map(shared -> shared.leaveAsync().toCompletableFuture())
-                .toArray(CompletableFuture[]::new));
   }
 
   /**

@@ -7,13 +7,18 @@ import io.holdfast.lock.LockUnavailableException;
 import io.holdfast.lock.engine.locks.Holders;
 import io.holdfast.lock.spi.BackendException;
 import io.holdfast.lock.spring.internal.method.LockOperation;
+import io.holdfast.lock.spring.internal.method.LockedMethod;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Acquires the locks of calls, with or without blocking. A call shares the leases that enclosing
@@ -21,6 +26,14 @@ import org.jspecify.annotations.Nullable;
  */
 public final class CallLocker {
 
+  private static final Logger LOG = LoggerFactory.getLogger(CallLocker.class);
+
+  private static final String OVERLAP =
+      "{} starts while another call of its transaction still uses the same lock, because that call"
+          + " may be waiting for it. If both change the same data, an update can be lost. Nest"
+          + " locks in the same order everywhere, and collect a locked Flux before the next call";
+
+  private final Set<LockedMethod> overlapping = ConcurrentHashMap.newKeySet();
   private final Function<String, LockClient> clients;
   private final CallRegistry calls;
   private final TransactionPolicy transactionPolicy;
@@ -108,80 +121,86 @@ public final class CallLocker {
   }
 
   /**
-   * Does the same as {@link #open} without blocking. Completing or cancelling the returned future
-   * gives up the acquisition; a lease that arrives afterwards is closed.
+   * Does the same as {@link #open} without blocking.
    *
    * @param transactions the transactions of the thread or reactive context
+   * @param needed its cancellation gives up the acquisition. The result may still be a lease
    */
-  CompletableFuture<CallLease> openAsync(
+  CompletionStage<CallLease> openAsync(
       LockOperation operation,
       List<String> names,
       @Nullable CallLease outer,
-      Transactions transactions) {
+      Transactions transactions,
+      CompletionStage<?> needed) {
     List<SharedLease> held = heldAround(outer, transactions.kept());
     LockRequest request = request(operation, names, !held.isEmpty());
     List<SharedLease> leases = new ArrayList<>(1);
-    CompletableFuture<CallLease> opened = new CompletableFuture<>();
     try {
       List<String> missing = join(request, held, leases);
       if (missing.isEmpty()) {
-        opened.complete(new CallLease(operation, names, leases, null, outer));
-        return opened;
+        return CompletableFuture.completedStage(
+            new CallLease(operation, names, leases, null, outer));
       }
       transactionPolicy.check(operation.method(), transactions);
-      CompletionStage<SharedLease> acquisition =
-          acquireAsync(request.forNames(missing), held, opened);
-      acquisition
+      return acquireAsync(request.forNames(missing), held, needed)
           .thenApply(
               acquired -> {
                 leases.add(acquired);
                 transactionPolicy.acquired(acquired, transactions);
                 return new CallLease(operation, names, leases, acquired, outer);
               })
-          .whenComplete(
-              (lease, failure) -> {
-                if (failure != null) {
-                  opened.completeExceptionally(withoutWrapper(failure));
-                }
-                // If the future has already been completed, its caller never sees the lease.
-                if (failure != null || !opened.complete(lease)) {
-                  leases.forEach(SharedLease::leaveAsync);
-                }
+          .exceptionallyCompose(
+              failure -> {
+                SharedLease.leaveAll(leases);
+                return CompletableFuture.failedStage(failure);
               });
-      return opened;
     } catch (Throwable e) {
-      leases.forEach(SharedLease::leaveAsync);
+      SharedLease.leaveAll(leases);
       throw e;
     }
   }
 
-  /** Acquires the lease, and gives up once {@code needed} has completed. */
+  /** Acquires the lease, and gives up once {@code needed} is cancelled. */
   private CompletionStage<SharedLease> acquireAsync(
       LockRequest request, List<SharedLease> held, CompletionStage<?> needed) {
     SharedLease shared = calls.enter(request, !held.isEmpty());
-    Lease left = calls.failedCalls().take(request);
-    CompletionStage<?> ready =
-        left == null ? CompletableFuture.completedStage(null) : left.releaseAsync();
-    CompletionStage<Lease> granted =
-        ready.thenCompose(
+    // The lock may be granted despite a cancellation, so the caller's next call must wait for it.
+    needed.exceptionally(
+        cancellation -> {
+          shared.markClosing(ReactiveClosing.METHOD_WAIT);
+          return null;
+        });
+    CompletableFuture<?> closed = ReactiveClosing.await(calls, request);
+    return CompletableFuture.anyOf(needed.toCompletableFuture(), closed)
+        .thenCompose(any -> releaseFailedCall(request))
+        .thenCompose(
             released -> {
               CompletableFuture<Lease> acquisition = shared.acquireAsync();
               needed.handle((any, failure) -> acquisition.cancel(false));
               return acquisition;
+            })
+        .handle(
+            (lease, failure) -> {
+              if (failure == null) {
+                return shared.granted(lease);
+              }
+              shared.exit();
+              Throwable cause = withoutWrapper(failure);
+              throw new CompletionException(
+                  cause instanceof LockTimeoutException timeout ? explained(timeout, held) : cause);
             });
-    CompletableFuture<SharedLease> acquired = new CompletableFuture<>();
-    granted.whenComplete(
-        (lease, failure) -> {
-          if (failure == null) {
-            acquired.complete(shared.granted(lease));
-          } else {
-            shared.exit();
-            Throwable cause = withoutWrapper(failure);
-            acquired.completeExceptionally(
-                cause instanceof LockTimeoutException timeout ? explained(timeout, held) : cause);
-          }
-        });
-    return acquired;
+  }
+
+  private CompletionStage<?> releaseFailedCall(LockRequest repetition) {
+    Lease left = calls.failedCalls().take(repetition);
+    return left == null ? CompletableFuture.completedStage(null) : left.releaseAsync();
+  }
+
+  /** Warns, once for each method, that a call does not wait for its {@link ReactiveTurn}. */
+  void warnOfOverlap(LockOperation operation) {
+    if (overlapping.add(operation.method())) {
+      LOG.warn(OVERLAP, operation.method());
+    }
   }
 
   public static Throwable withoutWrapper(Throwable failure) {

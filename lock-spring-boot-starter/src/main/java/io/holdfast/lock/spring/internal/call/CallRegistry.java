@@ -7,6 +7,7 @@ import io.holdfast.lock.spring.ActiveCalls;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -28,6 +29,9 @@ public final class CallRegistry {
     NO_WAITING,
     SHUT
   }
+
+  /** The leases that are about to be released, each with the nanoTime until which calls wait. */
+  final Map<SharedLease, Long> closing = new ConcurrentHashMap<>();
 
   private final Set<SharedLease> calls = ConcurrentHashMap.newKeySet();
   private final FailedCalls failedCalls = new FailedCalls();

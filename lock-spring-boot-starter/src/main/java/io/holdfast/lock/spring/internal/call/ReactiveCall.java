@@ -10,6 +10,7 @@ import java.io.Serial;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -19,6 +20,7 @@ import org.springframework.core.ReactiveAdapter;
 import org.springframework.util.ClassUtils;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
+import reactor.core.publisher.Operators;
 import reactor.core.publisher.Signal;
 import reactor.core.scheduler.Schedulers;
 import reactor.util.context.ContextView;
@@ -85,9 +87,10 @@ final class ReactiveCall {
   private Mono<Object> mono() {
     return Mono.deferContextual(
         context -> {
-          ReactiveWork work = new ReactiveWork(context);
+          ReactiveWork work = new ReactiveWork(context, operation);
           return lease(context, work)
               .<Object>mono(lease -> body(lease, work).flatMap(Mono::from))
+              .doOnCancel(work::onCancel)
               .contextWrite(captured -> captured.putAll(context))
               .contextCapture();
         });
@@ -96,9 +99,12 @@ final class ReactiveCall {
   private Flux<Object> flux() {
     return Flux.deferContextual(
         context -> {
-          ReactiveWork work = new ReactiveWork(context);
+          ReactiveWork work = new ReactiveWork(context, operation);
           return lease(context, work)
               .<Object>flux(lease -> body(lease, work).flatMapMany(Function.identity()))
+              .doOnRequest(count -> work.turn.requested.accumulateAndGet(count, Operators::addCap))
+              .doOnNext(any -> work.turn.emitted.incrementAndGet())
+              .doOnCancel(work::onCancel)
               .contextWrite(captured -> captured.putAll(context))
               .contextCapture();
         });
@@ -110,11 +116,12 @@ final class ReactiveCall {
     CallLease outer = context.getOrDefault(CallLease.class, CallLease.current());
     Transactions reactive = HAS_TRANSACTIONS ? ReactiveTransactions.of(context) : null;
     Transactions transactions =
-        reactive == null ? new ThreadLeases(threadTransactions.kept()) : reactive;
-    return new ReactiveResource<>(() -> open(outer, transactions), work::close);
+        reactive == null ? new Transactions.Inactive(threadTransactions.kept()) : reactive;
+    return new ReactiveResource<>(() -> open(outer, transactions, work.turn), work::close);
   }
 
-  private CompletableFuture<CallLease> open(@Nullable CallLease outer, Transactions transactions) {
+  private CompletableFuture<CallLease> open(
+      @Nullable CallLease outer, Transactions transactions, ReactiveTurn turn) {
     try {
       ScheduledCall.Source job = jobs.get(operation.method());
       if (job != null && isOfScheduler && job.isScheduledElsewhere()) {
@@ -128,10 +135,41 @@ final class ReactiveCall {
         return CompletableFuture.completedFuture(start(scheduled, transactions));
       }
       List<String> names = operation.names().resolve(target, call.getArguments());
-      return locker.openAsync(operation, names, outer, transactions);
+      return openInTurn(names, outer, transactions, turn);
     } catch (RuntimeException e) {
       return CompletableFuture.failedFuture(e);
     }
+  }
+
+  /**
+   * Opens the lease after the earlier calls of the transaction. A call that has waited continues on
+   * another thread, so that a long queue does not run on the stack of its first call. A cancelled
+   * call keeps its turn until its acquisition has ended, because the transaction may still get the
+   * lease, and the next call must find it.
+   */
+  private CompletableFuture<CallLease> openInTurn(
+      List<String> names, @Nullable CallLease outer, Transactions transactions, ReactiveTurn turn) {
+    CompletionStage<?> ready =
+        HAS_TRANSACTIONS && transactions instanceof ReactiveTransactions record
+            ? record.enqueue(turn, names, outer, () -> locker.warnOfOverlap(operation))
+            : CompletableFuture.completedFuture(null);
+    ready
+        .thenComposeAsync(
+            any -> locker.openAsync(operation, names, outer, transactions, turn.opened),
+            ready.toCompletableFuture().isDone()
+                ? Runnable::run
+                : Schedulers.boundedElastic()::schedule)
+        .whenComplete(
+            (lease, failure) -> {
+              turn.started.complete(null);
+              if (failure != null) {
+                turn.ended.complete(null);
+                turn.opened.completeExceptionally(CallLocker.withoutWrapper(failure));
+              } else if (!turn.opened.complete(lease)) {
+                SharedLease.leaveAll(lease.leases()).thenRun(() -> turn.ended.complete(null));
+              }
+            });
+    return turn.opened;
   }
 
   private static CallLease start(@Nullable ScheduledCall scheduled, Transactions transactions) {
@@ -164,9 +202,9 @@ final class ReactiveCall {
 
   /**
    * Calls the method when the lease has been acquired, or handles the failure. Runs on a thread of
-   * the lock client, or on one of Reactor's that may block if the reply has arrived during the
-   * subscription. {@code handle} restores the thread-locals that {@code contextCapture} captured on
-   * the subscriber's thread.
+   * the lock client, or on one of Reactor's that may block if the reply has arrived before the call
+   * waited for it. {@code handle} restores the thread-locals that {@code contextCapture} captured
+   * on the subscriber's thread.
    */
   private Mono<Publisher<?>> body(Mono<CallLease> lease, ReactiveWork work) {
     Thread subscriber = Thread.currentThread();
@@ -174,7 +212,8 @@ final class ReactiveCall {
         .materialize()
         .flatMap(
             outcome ->
-                Thread.currentThread() == subscriber && isReply(outcome)
+                (Thread.currentThread() == subscriber || Schedulers.isInNonBlockingThread())
+                        && isReply(outcome)
                     ? Mono.just(outcome).publishOn(Schedulers.boundedElastic())
                     : Mono.just(outcome))
         .handle(
@@ -211,7 +250,7 @@ final class ReactiveCall {
 
   /** Calls the method, unless the subscriber has just cancelled the call. */
   private Publisher<?> invoke(CallLease lease, ReactiveWork work) throws Throwable {
-    if (!work.begin(Thread.currentThread())) {
+    if (!work.begin(Thread.currentThread(), () -> true)) {
       return Mono.empty();
     }
     try {
@@ -270,7 +309,7 @@ final class ReactiveCall {
   /** Keeps the lease during the subscribe call, in which operators such as fromCallable run. */
   private static Publisher<Object> asTask(Publisher<?> body, ReactiveWork work) {
     return subscriber -> {
-      if (!work.begin(Thread.currentThread())) {
+      if (!work.begin(Thread.currentThread(), () -> true)) {
         Mono.empty().subscribe(subscriber);
         return;
       }
@@ -284,23 +323,6 @@ final class ReactiveCall {
 
   private static Mono<Throwable> lossOf(CallLease lease) {
     return Mono.create(sink -> sink.onDispose(lease.onLost(sink::success)::run));
-  }
-
-  /**
-   * The leases that the transactions of the subscribing thread hold. The publisher can use them,
-   * but it may end on another thread, so its own lease is not bound to them.
-   */
-  private record ThreadLeases(List<SharedLease> kept) implements Transactions {
-
-    @Override
-    public boolean isActive() {
-      return false;
-    }
-
-    @Override
-    public void keep(SharedLease lease) {
-      throw new IllegalStateException("the publisher may end on another thread");
-    }
   }
 
   /**

@@ -51,7 +51,7 @@ final class ReactiveCoroutines {
   }
 
   private static void add(Job job, BooleanSupplier keepsLease, ReactiveWork innermost) {
-    for (ReactiveWork each = innermost; each != null; each = each.outer()) {
+    for (ReactiveWork each = innermost; each != null; each = each.outer) {
       ReactiveWork work = each;
       if (work.begin(job, keepsLease)) {
         job.invokeOnCompletion(

@@ -1,14 +1,13 @@
 package io.holdfast.lock.spring.internal.call;
 
+import io.holdfast.lock.spring.internal.call.ReactiveTransactions.Start;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.WeakHashMap;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.springframework.transaction.reactive.TransactionContext;
-import org.springframework.transaction.reactive.TransactionSynchronization;
-import reactor.core.publisher.Mono;
 import reactor.util.context.Context;
 import reactor.util.context.ContextView;
 
@@ -24,7 +23,7 @@ import reactor.util.context.ContextView;
 final class ReactiveTransactionWatch {
 
   /** Weak, because a long {@code Flux} can run any number of transactions. Guarded by this. */
-  private final Map<TransactionContext, Watched> contexts = new WeakHashMap<>(2);
+  private final Map<ReactiveTransactions, Start> records = new WeakHashMap<>(2);
 
   /** Returns a context with the same content that reports to the locked calls in it. */
   static Context watch(Context context) {
@@ -32,96 +31,38 @@ final class ReactiveTransactionWatch {
   }
 
   /** Called whenever Spring reads the context, as it does before each begin and commit. */
-  private synchronized void add(TransactionContext context) {
-    boolean isActive = context.isActualTransactionActive();
-    Watched watched = contexts.computeIfAbsent(context, any -> new Watched(isActive));
-    Set<TransactionSynchronization> callbacks = context.getSynchronizations();
-    if (isActive && callbacks != null) {
-      callbacks.add(watched);
-    }
-  }
-
-  /** Returns whether a transaction of the call has begun, and has not completed yet. */
-  synchronized boolean hasOpen() {
-    return contexts.entrySet().stream().anyMatch(each -> each.getValue().isOpen(each.getKey()));
+  private synchronized void add(ReactiveTransactions record) {
+    records.computeIfAbsent(record, any -> record.start());
   }
 
   /**
-   * Limits the time for which the caller's transaction keeps the lease, if the call is cancelled
-   * while its own transaction suspends the caller's. Spring then rolls back both concurrently, and
-   * may never run the callbacks of the suspended transaction.
+   * Returns whether a transaction of the call has begun, and has not completed yet.
+   *
+   * @param countsUnused whether a transaction counts that has not executed anything. Spring never
+   *     completes a transaction if the cancellation crosses the reply to its {@code BEGIN}
    */
-  synchronized void limitCallersHold(CallLease lease, Duration limit) {
-    SharedLease acquired = lease.acquired();
-    contexts.forEach(
-        (context, watched) -> {
-          if (acquired != null && watched.isOfCaller && watched.isSuspended()) {
-            ReactiveTransactions.releaseAfter(limit, context, acquired);
-          }
-        });
-  }
-
-  /** Removes the callbacks, because a transaction of the caller can have any number of calls. */
-  synchronized void close() {
-    contexts.forEach(
-        (context, watched) -> {
-          Set<TransactionSynchronization> callbacks = context.getSynchronizations();
-          if (callbacks != null) {
-            callbacks.remove(watched);
-          }
-        });
-    contexts.clear();
+  synchronized boolean hasOpen(boolean countsUnused) {
+    return records.entrySet().stream()
+        .anyMatch(each -> each.getKey().isOpenSince(each.getValue(), countsUnused));
   }
 
   /**
-   * The state of one context. An inner transaction with {@code REQUIRES_NEW} uses the same context.
-   * If a cancellation rolls back the outer one, the context looks idle while the inner one commits.
+   * Notes the end of the subscription. The transactions of the call are about to end too, but a
+   * flow passes a cancellation on to them only later.
+   *
+   * <p>Also limits the time for which the caller's transaction keeps the lease, if the call is
+   * cancelled while its own transaction suspends the caller's. Spring then rolls back both
+   * concurrently, and may never run the callbacks of the suspended transaction.
    */
-  private static final class Watched implements TransactionSynchronization {
-
-    private static final int NONE = Integer.MAX_VALUE;
-
-    /** Whether the outermost transaction began before the call, so that it is the caller's. */
-    final boolean isOfCaller;
-
-    /** The number of suspended transactions. */
-    private int depth;
-
-    /** The depth of the outermost transaction whose commit has begun. */
-    private int commitDepth = NONE;
-
-    Watched(boolean isOfCaller) {
-      this.isOfCaller = isOfCaller;
-    }
-
-    synchronized boolean isSuspended() {
-      return depth > 0;
-    }
-
-    synchronized boolean isOpen(TransactionContext context) {
-      return (depth > 0 && commitDepth != NONE)
-          || (!isOfCaller && context.isActualTransactionActive());
-    }
-
-    @Override
-    public synchronized Mono<Void> suspend() {
-      depth++;
-      return Mono.empty();
-    }
-
-    @Override
-    public synchronized Mono<Void> beforeCommit(boolean readOnly) {
-      commitDepth = Math.min(commitDepth, depth);
-      return Mono.empty();
-    }
-
-    @Override
-    public synchronized Mono<Void> resume() {
-      if (--depth < commitDepth) {
-        commitDepth = NONE;
-      }
-      return Mono.empty();
-    }
+  synchronized void onClose(@Nullable SharedLease acquired, Duration limit) {
+    records.forEach(
+        (record, start) -> {
+          if (!start.isOfCaller()) {
+            record.markClosing();
+          } else if (acquired != null && record.depth() > start.depth()) {
+            record.releaseAfter(limit, acquired);
+          }
+        });
   }
 
   /** Reports each {@link TransactionContext} that is read from it, or from a derived context. */
@@ -132,8 +73,8 @@ final class ReactiveTransactionWatch {
     public <T> T get(Object key) {
       T value = content.get(key);
       if (value instanceof TransactionContext transaction) {
-        for (ReactiveWork work = ReactiveWork.of(content); work != null; work = work.outer()) {
-          Objects.requireNonNull(work.transactions()).add(transaction);
+        for (ReactiveWork work = ReactiveWork.of(content); work != null; work = work.outer) {
+          Objects.requireNonNull(work.transactions).add(ReactiveTransactions.of(transaction));
         }
       }
       return value;

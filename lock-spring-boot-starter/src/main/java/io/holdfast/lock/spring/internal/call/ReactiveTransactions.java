@@ -1,95 +1,203 @@
 package io.holdfast.lock.spring.internal.call;
 
 import java.time.Duration;
+import java.util.Deque;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedDeque;
 import org.jspecify.annotations.Nullable;
 import org.springframework.transaction.reactive.TransactionContext;
 import org.springframework.transaction.reactive.TransactionContextManager;
 import org.springframework.transaction.reactive.TransactionSynchronization;
-import org.springframework.transaction.reactive.TransactionSynchronizationManager;
 import reactor.core.publisher.Mono;
 import reactor.util.context.ContextView;
 
-/** The transactions of one reactive context. Cannot be loaded without spring-tx. */
-final class ReactiveTransactions implements Transactions {
+/**
+ * The record of one reactive transaction: its leases, its calls in progress, and how far it has
+ * come. The record is also Holdfast's only callback in the transaction. Thread-safe. Cannot be
+ * loaded without spring-tx.
+ *
+ * <p>An inner transaction with {@code REQUIRES_NEW} uses the same {@link TransactionContext}, and
+ * therefore the same record. The depth, which is the number of suspended transactions, tells them
+ * apart.
+ */
+final class ReactiveTransactions implements Transactions, TransactionSynchronization {
 
-  private final TransactionSynchronizationManager manager;
+  /**
+   * The state of the record when a call first used it.
+   *
+   * @param isOfCaller whether a transaction had begun before the call
+   */
+  record Start(boolean isOfCaller, int depth) {}
 
-  private ReactiveTransactions(TransactionSynchronizationManager manager) {
-    this.manager = manager;
-  }
+  private static final Object KEY = ReactiveTransactions.class;
+  private static final int NONE = Integer.MAX_VALUE;
 
-  /** Returns the transactions of a context; null if it has none. */
-  static @Nullable Transactions of(ContextView context) {
-    TransactionSynchronizationManager manager = managerOf(context);
-    return manager == null ? null : new ReactiveTransactions(manager);
+  private final TransactionContext context;
+
+  /** The calls in progress, newest first. */
+  private final Deque<ReactiveTurn> calls = new ConcurrentLinkedDeque<>();
+
+  /** Each lease, with the depth of its transaction. Guarded by this, as is the rest. */
+  private final Map<SharedLease, Integer> leases = new LinkedHashMap<>();
+
+  private int depth;
+
+  /** The depth of the outermost transaction whose commit has begun. */
+  private int commitDepth = NONE;
+
+  /** Whether the context has been read since the transaction began, as each statement does. */
+  private boolean isUsed;
+
+  private ReactiveTransactions(TransactionContext context) {
+    this.context = context;
   }
 
   /**
-   * Spring reads the manager from the context only, so the result is available immediately or not
-   * at all.
+   * Returns the record of a Reactor context; null if it has no transactions. Spring only reads the
+   * context, so the result is available immediately or not at all.
    */
-  private static @Nullable TransactionSynchronizationManager managerOf(ContextView context) {
+  static @Nullable ReactiveTransactions of(ContextView context) {
     return TransactionContextManager.currentContext()
-        .map(TransactionSynchronizationManager::new)
+        .map(ReactiveTransactions::of)
         .onErrorResume(none -> Mono.empty())
         .contextWrite(context)
         .toFuture()
         .getNow(null);
   }
 
-  @Override
-  public boolean isActive() {
-    return manager.isActualTransactionActive() && manager.isSynchronizationActive();
+  /** Returns the record of a context, after registering it with the active transaction. */
+  static ReactiveTransactions of(TransactionContext context) {
+    Map<Object, Object> resources = context.getResources();
+    synchronized (resources) {
+      Object found = resources.computeIfAbsent(KEY, any -> new ReactiveTransactions(context));
+      ((ReactiveTransactions) found).register();
+      return (ReactiveTransactions) found;
+    }
+  }
+
+  /** Makes this a callback of the active transaction. Returns false if there is none. */
+  private synchronized boolean register() {
+    Set<TransactionSynchronization> callbacks = context.getSynchronizations();
+    if (!context.isActualTransactionActive() || callbacks == null) {
+      return false;
+    }
+    callbacks.add(this);
+    isUsed = true;
+    return true;
   }
 
   @Override
-  public void keep(SharedLease lease) {
-    List<SharedLease> kept = keptOrNull();
-    if (kept == null) {
-      kept = new CopyOnWriteArrayList<>();
-      manager.bindResource(ReactiveTransactions.class, kept);
+  public boolean isActive() {
+    return context.isActualTransactionActive() && context.getSynchronizations() != null;
+  }
+
+  /**
+   * Adds a call in progress, and returns a future that completes when its turn has come. The call
+   * does not wait for a lock that an enclosing call holds, or outside a transaction.
+   */
+  CompletableFuture<?> enqueue(
+      ReactiveTurn turn, List<String> names, @Nullable CallLease outer, Runnable warnOfOverlap) {
+    Set<String> own = new HashSet<>(isActive() || depth() > 0 ? names : List.of());
+    for (CallLease call = outer; call != null; call = call.outer()) {
+      call.names().forEach(own::remove);
     }
-    manager.registerSynchronization(new Release(lease, kept));
-    lease.join();
-    kept.add(lease);
+    return turn.enqueue(calls, own, warnOfOverlap);
+  }
+
+  /** Does nothing if another thread has just completed the transaction. */
+  @Override
+  public synchronized void keep(SharedLease lease) {
+    if (register()) {
+      lease.isKept = lease.join();
+      leases.put(lease, depth);
+    }
+  }
+
+  @Override
+  public synchronized List<SharedLease> kept() {
+    return List.copyOf(leases.keySet());
   }
 
   /** Ends the transaction's use of the lease after the limit, unless it has completed by then. */
-  static void releaseAfter(Duration limit, TransactionContext context, SharedLease lease) {
-    List<SharedLease> kept =
-        new ReactiveTransactions(new TransactionSynchronizationManager(context)).kept();
-    if (kept.contains(lease)) {
-      Mono.delay(limit).filter(any -> kept.remove(lease)).subscribe(any -> lease.leaveAsync());
-    }
+  void releaseAfter(Duration limit, SharedLease lease) {
+    Mono.delay(limit).filter(any -> remove(lease)).subscribe(any -> lease.leaveAsync());
   }
 
-  private record Release(SharedLease lease, List<SharedLease> kept)
-      implements TransactionSynchronization {
+  private synchronized boolean remove(SharedLease lease) {
+    return leases.remove(lease) != null;
+  }
 
-    @Override
-    public Mono<Void> afterCompletion(int status) {
-      return Mono.defer(
-          () -> {
-            if (status == STATUS_ROLLED_BACK) {
-              lease.markRolledBack();
-            }
-            return kept.remove(lease)
-                ? Mono.fromCompletionStage(lease.leaveAsync()).then()
-                : Mono.empty();
-          });
-    }
+  synchronized int depth() {
+    return depth;
+  }
+
+  synchronized Start start() {
+    return new Start(context.isActualTransactionActive(), depth);
+  }
+
+  /**
+   * Returns whether a transaction has begun since the start, and has not completed. If a
+   * cancellation rolls back an outer transaction, the context looks idle while the inner one
+   * commits.
+   */
+  synchronized boolean isOpenSince(Start start, boolean countsUnused) {
+    return (depth > start.depth() && commitDepth != NONE)
+        || (!start.isOfCaller() && context.isActualTransactionActive() && (isUsed || countsUnused));
+  }
+
+  /** Notes that the innermost transaction is about to release its leases. */
+  void markClosing() {
+    innermostLeases().forEach(lease -> lease.markClosing(ReactiveClosing.TRANSACTION_WAIT));
   }
 
   @Override
-  public List<SharedLease> kept() {
-    List<SharedLease> kept = keptOrNull();
-    return kept == null ? List.of() : kept;
+  public synchronized Mono<Void> suspend() {
+    depth++;
+    return Mono.empty();
   }
 
-  @SuppressWarnings("unchecked") // Bound by keep() only.
-  private @Nullable List<SharedLease> keptOrNull() {
-    return (List<SharedLease>) manager.getResource(ReactiveTransactions.class);
+  @Override
+  public synchronized Mono<Void> resume() {
+    if (--depth < commitDepth) {
+      commitDepth = NONE;
+    }
+    return Mono.empty();
+  }
+
+  @Override
+  public synchronized Mono<Void> beforeCommit(boolean readOnly) {
+    commitDepth = Math.min(commitDepth, depth);
+    return beforeCompletion();
+  }
+
+  @Override
+  public Mono<Void> beforeCompletion() {
+    return Mono.fromRunnable(this::markClosing);
+  }
+
+  @Override
+  public Mono<Void> afterCompletion(int status) {
+    List<SharedLease> ended;
+    synchronized (this) {
+      ended = innermostLeases();
+      ended.forEach(leases::remove);
+      if (depth == 0) {
+        commitDepth = NONE;
+        isUsed = false;
+      }
+    }
+    if (status == STATUS_ROLLED_BACK) {
+      ended.forEach(SharedLease::markRolledBack);
+    }
+    return Mono.fromCompletionStage(SharedLease.leaveAll(ended)).then();
+  }
+
+  private synchronized List<SharedLease> innermostLeases() {
+    return leases.keySet().stream().filter(each -> leases.getOrDefault(each, 0) >= depth).toList();
   }
 }

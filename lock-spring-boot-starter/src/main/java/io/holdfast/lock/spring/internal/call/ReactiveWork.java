@@ -1,5 +1,6 @@
 package io.holdfast.lock.spring.internal.call;
 
+import io.holdfast.lock.spring.internal.method.LockOperation;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -9,8 +10,6 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import reactor.core.Disposable;
-import reactor.core.Disposables;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.util.context.Context;
@@ -46,26 +45,30 @@ final class ReactiveWork {
 
   private static final Duration POLL_INTERVAL = Duration.ofMillis(10);
 
-  private final @Nullable ReactiveWork outer;
+  /** For this many polls, a transaction that has not executed anything keeps the lease. */
+  private static final int UNUSED_POLLS = 10;
+
+  final ReactiveTurn turn;
+
+  /** The work of the enclosing call. */
+  final @Nullable ReactiveWork outer;
 
   /** Null without spring-tx. */
-  private final @Nullable ReactiveTransactionWatch transactions;
+  final @Nullable ReactiveTransactionWatch transactions;
 
-  /** Ends the wait for the tasks at the limit. */
-  private final Disposable.Swap taskTimer = Disposables.swap();
+  private final CompletableFuture<@Nullable Void> tasksEnded = new CompletableFuture<>();
 
   /** The tasks, each with the test whether it keeps the lease. Guarded by this, as is the rest. */
   private final Map<Object, BooleanSupplier> tasks = new HashMap<>();
 
   private boolean hasBodyEnded;
-  private boolean hasSubscriptionEnded;
-
-  /** The lease while it waits for the tasks; otherwise null. */
-  private @Nullable CallLease closing;
+  private boolean isClosing;
+  private volatile boolean acceptsTasks = true;
 
   /** Creates the work of a subscription that has this context. */
-  ReactiveWork(ContextView context) {
+  ReactiveWork(ContextView context, LockOperation operation) {
     this.outer = of(context);
+    this.turn = new ReactiveTurn(operation, outer == null ? null : outer.turn);
     this.transactions = ReactiveCall.HAS_TRANSACTIONS ? new ReactiveTransactionWatch() : null;
   }
 
@@ -84,20 +87,6 @@ final class ReactiveWork {
     return ReactiveCall.HAS_TRANSACTIONS ? ReactiveTransactionWatch.watch(context) : context;
   }
 
-  /** Returns the work of the enclosing call. */
-  @Nullable ReactiveWork outer() {
-    return outer;
-  }
-
-  @Nullable ReactiveTransactionWatch transactions() {
-    return transactions;
-  }
-
-  /** Adds a thread, which keeps the lease until {@link #end}; false if it is too late for that. */
-  boolean begin(Thread thread) {
-    return begin(thread, () -> true);
-  }
-
   /**
    * Adds a task, which can keep the lease until {@link #end}.
    *
@@ -106,44 +95,40 @@ final class ReactiveWork {
    * @return false if the task has been added before, or it is too late to keep the lease
    */
   synchronized boolean begin(Object task, BooleanSupplier keepsLease) {
-    return (!hasSubscriptionEnded || closing != null)
-        && tasks.putIfAbsent(task, keepsLease) == null;
+    return acceptsTasks && tasks.putIfAbsent(task, keepsLease) == null;
   }
 
   /** Removes a task. */
   void end(Object task) {
-    CallLease lease;
     synchronized (this) {
       tasks.remove(task);
-      lease = closing == null || hasTasks() ? null : takeClosing();
+      if (!isClosing || tasks.values().stream().anyMatch(BooleanSupplier::getAsBoolean)) {
+        return;
+      }
+      acceptsTasks = false;
     }
-    if (lease != null) {
-      taskTimer.dispose();
-      closeAfterTransactions(lease);
-    }
-  }
-
-  private synchronized boolean hasTasks() {
-    return tasks.values().stream().anyMatch(BooleanSupplier::getAsBoolean);
-  }
-
-  private synchronized @Nullable CallLease takeClosing() {
-    CallLease lease = closing;
-    closing = null;
-    return lease;
-  }
-
-  private void abandonTasks() {
-    CallLease lease = takeClosing();
-    if (lease != null) {
-      warnOfRunningTask(lease);
-      closeAfterTransactions(lease);
-    }
+    tasksEnded.complete(null);
   }
 
   /** Notes that the publisher of the method has completed or failed by itself. */
   synchronized void onBodyEnded() {
     hasBodyEnded = true;
+  }
+
+  /**
+   * Notes a cancellation before the subscriber moves on. That can be before {@link #close}, if
+   * another thread is ending the subscription at this moment.
+   */
+  void onCancel() {
+    var unused = turn.opened.thenAccept(lease -> markClosing(lease, ReactiveClosing.METHOD_WAIT));
+  }
+
+  private void markClosing(CallLease lease, Duration limit) {
+    turn.requested.set(Long.MAX_VALUE); // The call no longer waits for its subscriber.
+    SharedLease acquired = lease.acquired();
+    if (acquired != null && !acquired.isKept) {
+      acquired.markClosing(limit);
+    }
   }
 
   /**
@@ -153,46 +138,37 @@ final class ReactiveWork {
    *     must reach the subscriber in time
    */
   CompletionStage<?> close(CallLease lease) {
+    markClosing(lease, ReactiveClosing.METHOD_WAIT);
     if (transactions != null) {
-      transactions.limitCallersHold(lease, limit(lease));
+      transactions.onClose(lease.acquired(), limit(lease));
     }
-    boolean hasTasks;
     synchronized (this) {
-      hasSubscriptionEnded = true;
-      // This thread has left the body for an operator of the subscriber, such as take().
-      tasks.remove(Thread.currentThread());
-      hasTasks = !hasBodyEnded && hasTasks();
-      closing = hasTasks ? lease : null;
+      isClosing = true;
+      tasks.keySet().removeIf(task -> hasBodyEnded);
     }
-    if (!hasTasks) {
-      return closeAfterTransactions(lease);
-    }
-    taskTimer.update(Mono.delay(limit(lease)).subscribe(any -> abandonTasks()));
-    return CompletableFuture.completedStage(null);
-  }
-
-  /**
-   * Polls, because another thread cannot add a callback to a transaction safely: Spring may have
-   * copied the list of callbacks already.
-   */
-  private CompletionStage<?> closeAfterTransactions(CallLease lease) {
-    ReactiveTransactionWatch watch = transactions;
-    if (watch == null || !watch.hasOpen()) {
+    // This thread has left the body for an operator of the subscriber, such as take().
+    end(Thread.currentThread());
+    if (tasksEnded.isDone() && !hasOpenTransaction(0)) {
       return closeLease(lease);
     }
-    Flux.interval(POLL_INTERVAL)
-        .any(tick -> !watch.hasOpen())
-        .timeout(limit(lease), Mono.fromRunnable(() -> warnOfOpenTransaction(lease)))
+    // Polls, because Spring does not call the callbacks of every cancelled transaction.
+    Mono<Boolean> closed =
+        Flux.interval(POLL_INTERVAL).startWith(0L).any(n -> !hasOpenTransaction(n));
+    Mono.fromFuture(tasksEnded, /* suppressCancel= */ true)
+        .timeout(limit(lease), Mono.fromRunnable(() -> abandonTasks(lease)))
+        .doOnSuccess(any -> markClosing(lease, ReactiveClosing.TRANSACTION_WAIT))
+        .then(closed.timeout(limit(lease), Mono.fromRunnable(() -> warnOfOpenTransaction(lease))))
         .doFinally(signal -> closeLease(lease))
         .subscribe();
     return CompletableFuture.completedStage(null);
   }
 
+  private boolean hasOpenTransaction(long polls) {
+    return transactions != null && transactions.hasOpen(polls < UNUSED_POLLS);
+  }
+
   private CompletionStage<?> closeLease(CallLease lease) {
-    if (transactions != null) {
-      transactions.close();
-    }
-    return lease.closeAsync();
+    return lease.closeAsync().thenRun(() -> turn.ended.complete(null));
   }
 
   private static Duration limit(CallLease lease) {
@@ -200,7 +176,8 @@ final class ReactiveWork {
     return leaseTime.compareTo(MIN_LIMIT) > 0 ? leaseTime : MIN_LIMIT;
   }
 
-  private static void warnOfRunningTask(CallLease lease) {
+  private void abandonTasks(CallLease lease) {
+    acceptsTasks = false;
     LOG.warn(
         "{} still runs {} s after its cancellation, so the call no longer holds lock '{}'. End the"
             + " work when it is cancelled, or set a longer leaseTime",

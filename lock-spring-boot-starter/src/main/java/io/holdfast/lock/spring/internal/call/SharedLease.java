@@ -41,6 +41,9 @@ public final class SharedLease {
   private volatile long heldSince;
   private volatile boolean failed;
 
+  /** Whether a reactive transaction is a user, so that the lease does not close with its call. */
+  volatile boolean isKept;
+
   /**
    * Creates a shared lease that has not been acquired yet. The call that acquires it is its first
    * user.
@@ -168,6 +171,13 @@ public final class SharedLease {
         && wanted.operation().kind() == LockKind.WRITE;
   }
 
+  /** Returns whether this lease can be the reason why the request is refused. */
+  boolean competesWith(LockRequest wanted) {
+    boolean isRead = request.operation().kind() == LockKind.READ;
+    return !(isRead && wanted.operation().kind() == LockKind.READ)
+        && wanted.names().stream().anyMatch(name -> isOf(wanted, name));
+  }
+
   private boolean isOf(LockRequest wanted, String name) {
     return request.client() == wanted.client() && has(name);
   }
@@ -185,6 +195,12 @@ public final class SharedLease {
   /** Adds a user. Returns false if the lock has already been released. */
   boolean join() {
     return users.getAndUpdate(count -> count == 0 ? 0 : count + 1) > 0;
+  }
+
+  /** Notes that the release is near, so that calls should wait for it up to the limit. */
+  void markClosing(Duration limit) {
+    calls.closing.merge(this, System.nanoTime() + limit.toNanos(), (a, b) -> a - b > 0 ? a : b);
+    var unused = exited.thenRun(() -> calls.closing.remove(this));
   }
 
   /**
@@ -254,6 +270,14 @@ public final class SharedLease {
     return users.decrementAndGet() > 0
         ? CompletableFuture.completedStage(null)
         : endAsync().thenRun(this::exit);
+  }
+
+  /** Removes a user from each of the leases. The stage never fails. */
+  static CompletionStage<?> leaveAll(List<SharedLease> leases) {
+    return CompletableFuture.allOf(
+        leases.stream()
+            .map(shared -> shared.leaveAsync().toCompletableFuture())
+            .toArray(CompletableFuture[]::new));
   }
 
   private CompletionStage<?> endAsync() {

@@ -48,11 +48,15 @@ public interface Transactions {
             "org.springframework.transaction.support.TransactionSynchronizationManager",
             Transactions.class.getClassLoader())
         ? new ThreadTransactions()
-        : new NoTransactions();
+        : new Inactive(List.of());
   }
 
-  /** Used without spring-tx. */
-  final class NoTransactions implements Transactions {
+  /**
+   * Used where no transaction can keep a lease: without spring-tx, and for a publisher outside a
+   * reactive transaction. The publisher can share the leases that the transactions of the
+   * subscribing thread hold, but it may end on another thread.
+   */
+  record Inactive(List<SharedLease> kept) implements Transactions {
 
     @Override
     public boolean isActive() {
@@ -62,11 +66,6 @@ public interface Transactions {
     @Override
     public void keep(SharedLease lease) {
       throw new IllegalStateException("there is no transaction");
-    }
-
-    @Override
-    public List<SharedLease> kept() {
-      return List.of();
     }
   }
 

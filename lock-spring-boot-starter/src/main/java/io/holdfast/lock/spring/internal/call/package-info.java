@@ -16,6 +16,9 @@
  *       callback, {@code ReactiveWork} or {@code WebRequestLease} does.
  * </ol>
  *
+ * <p>Before it acquires its lock, a {@code ReactiveCall} can wait for the other calls of its
+ * transaction ({@code ReactiveTurn}), and for a release that is near ({@code ReactiveClosing}).
+ *
  * <p>{@code FencedCalls} shows the leases of a thread to the package {@code fencing}.
  */
 @NullMarked

@@ -1,8 +1,8 @@
 package io.holdfast.lock.spring.core.async;
 
-import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import org.springframework.transaction.NoTransactionException;
 import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.reactive.AbstractReactiveTransactionManager;
 import org.springframework.transaction.reactive.GenericReactiveTransaction;
@@ -10,32 +10,54 @@ import org.springframework.transaction.reactive.TransactionSynchronizationManage
 import reactor.core.publisher.Mono;
 
 /** Reactive transactions on balances in memory. It binds its resource as R2DBC's manager does. */
-final class MemoryTransactions extends AbstractReactiveTransactionManager {
+class MemoryTransactions extends AbstractReactiveTransactionManager {
 
   private static final long serialVersionUID = 1;
 
   private static final class Transaction {
-    final Map<Integer, Integer> writes = new HashMap<>();
+    final Map<Integer, Integer> writes = new ConcurrentHashMap<>();
+    final Map<Integer, Integer> writeCounts = new ConcurrentHashMap<>();
     boolean hasOuter;
   }
 
   private final transient Map<Integer, Integer> balances = new ConcurrentHashMap<>();
+  private final transient Map<Integer, Integer> writeCounts = new ConcurrentHashMap<>();
   private final transient Mono<Void> beforeBegin;
+  private final transient Mono<Void> duringRollback;
   private final transient Mono<Void> duringCommit;
 
   MemoryTransactions(Mono<Void> beforeBegin, Mono<Void> duringCommit) {
+    this(beforeBegin, duringCommit, Mono.empty());
+  }
+
+  MemoryTransactions(Mono<Void> beforeBegin, Mono<Void> duringCommit, Mono<Void> duringRollback) {
+    this.duringRollback = duringRollback;
     this.beforeBegin = beforeBegin;
     this.duringCommit = duringCommit;
   }
 
   Mono<Integer> read(int account) {
-    return Mono.fromSupplier(() -> balances.getOrDefault(account, 0));
+    return current()
+        .mapNotNull(transaction -> transaction.writes.get(account))
+        .onErrorComplete(NoTransactionException.class)
+        .switchIfEmpty(Mono.fromSupplier(() -> balances.getOrDefault(account, 0)));
   }
 
   Mono<Void> write(int account, int balance) {
-    return TransactionSynchronizationManager.forCurrentTransaction()
-        .doOnNext(current -> ((Transaction) current.getResource(this)).writes.put(account, balance))
+    return current()
+        .doOnNext(transaction -> transaction.writes.put(account, balance))
+        .doOnNext(transaction -> transaction.writeCounts.merge(account, 1, Integer::sum))
         .then();
+  }
+
+  /** Returns the number of committed writes. */
+  int writeCount(int account) {
+    return writeCounts.getOrDefault(account, 0);
+  }
+
+  private Mono<Transaction> current() {
+    return TransactionSynchronizationManager.forCurrentTransaction()
+        .mapNotNull(current -> (Transaction) current.getResource(this));
   }
 
   @Override
@@ -71,11 +93,24 @@ final class MemoryTransactions extends AbstractReactiveTransactionManager {
   protected Mono<Void> doCommit(
       TransactionSynchronizationManager current, GenericReactiveTransaction status) {
     Transaction transaction = (Transaction) status.getTransaction();
-    return duringCommit.then(Mono.fromRunnable(() -> balances.putAll(transaction.writes)));
+    return duringCommit.then(Mono.fromRunnable(() -> apply(transaction)));
+  }
+
+  private void apply(Transaction transaction) {
+    balances.putAll(transaction.writes);
+    transaction.writeCounts.forEach(
+        (account, count) -> writeCounts.merge(account, count, Integer::sum));
   }
 
   @Override
   protected Mono<Void> doRollback(
+      TransactionSynchronizationManager current, GenericReactiveTransaction status) {
+    return duringRollback;
+  }
+
+  /** The caller's transaction goes on, so that its later calls can be tested too. */
+  @Override
+  protected Mono<Void> doSetRollbackOnly(
       TransactionSynchronizationManager current, GenericReactiveTransaction status) {
     return Mono.empty();
   }

@@ -1,0 +1,372 @@
+package io.holdfast.lock.spring.core.async;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.holdfast.lock.Lease;
+import io.holdfast.lock.LockClient;
+import io.holdfast.lock.LockTimeoutException;
+import io.holdfast.lock.spring.ActiveCalls;
+import io.holdfast.lock.spring.DistributedLock;
+import io.holdfast.lock.spring.LockKind;
+import io.holdfast.lock.spring.autoconfigure.LockAnnotationAutoConfiguration;
+import io.holdfast.lock.spring.autoconfigure.LockAutoConfiguration;
+import io.holdfast.lock.spring.core.LockFixture;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.boot.test.util.TestPropertyValues;
+import org.springframework.context.annotation.AnnotationConfigApplicationContext;
+import org.springframework.context.annotation.Import;
+import org.springframework.transaction.TransactionDefinition;
+import org.springframework.transaction.reactive.TransactionalOperator;
+import org.springframework.transaction.support.DefaultTransactionDefinition;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
+import reactor.core.scheduler.Schedulers;
+
+/** Which calls of one reactive transaction wait for each other, and that they never deadlock. */
+@ExtendWith(OutputCaptureExtension.class)
+class CallOrderTest extends LockFixture {
+
+  private static final String OVERLAP = "starts while another call of its transaction still uses";
+
+  /** Shorter than the 30 s after which each call starts. */
+  private static final Duration LIMIT = Duration.ofSeconds(25);
+
+  /** Runs the work that it is given. */
+  static class Work {
+
+    @DistributedLock(name = "order", key = "#{#keys}", waitTime = "0s")
+    public <T> Mono<T> mutex(List<String> keys, Mono<T> work) {
+      return work;
+    }
+
+    @DistributedLock(name = "order:a")
+    public Mono<String> waiting() {
+      return Mono.just("done");
+    }
+
+    @DistributedLock(name = "order:a", waitTime = "0s")
+    public Flux<Integer> rows(int count) {
+      return Flux.range(0, count);
+    }
+
+    @DistributedLock(name = "book", kind = LockKind.READ, waitTime = "0s")
+    public <T> Mono<T> read(Mono<T> work) {
+      return work;
+    }
+
+    @DistributedLock(name = "book", kind = LockKind.WRITE, waitTime = "0s")
+    public <T> Mono<T> write(Mono<T> work) {
+      return work;
+    }
+
+    @DistributedLock(name = "seat", kind = LockKind.PERMIT, permits = 1, waitTime = "0s")
+    public <T> Mono<T> permit(Mono<T> work) {
+      return work;
+    }
+  }
+
+  /** The application. */
+  @ImportAutoConfiguration({LockAutoConfiguration.class, LockAnnotationAutoConfiguration.class})
+  @Import(Work.class)
+  static class Application {}
+
+  private final MemoryTransactions database = new MemoryTransactions(Mono.empty(), Mono.empty());
+  private final List<String> events = new CopyOnWriteArrayList<>();
+  private final AnnotationConfigApplicationContext context =
+      new AnnotationConfigApplicationContext();
+  private Work work;
+
+  @BeforeEach
+  void startApplication() {
+    TestPropertyValues.of(longTimeouts())
+        .and("holdfast.lock.redis.uri=" + redis().uri())
+        .applyTo(context);
+    context.register(Application.class);
+    context.refresh();
+    work = context.getBean(Work.class);
+  }
+
+  @AfterEach
+  void stopApplication() {
+    try (context) {
+      await().until(() -> context.getBean(ActiveCalls.class).count() == 0);
+    }
+  }
+
+  private <T> Mono<T> with(int propagation, Mono<T> calls) {
+    return TransactionalOperator.create(database, new DefaultTransactionDefinition(propagation))
+        .transactional(calls);
+  }
+
+  private <T> Mono<T> transactional(Mono<T> calls) {
+    return with(TransactionDefinition.PROPAGATION_REQUIRED, calls);
+  }
+
+  private <T> T inTransaction(Mono<T> calls) {
+    return transactional(calls).block(LIMIT);
+  }
+
+  private <T> Mono<T> lock(String keys, Mono<T> body) {
+    return work.mutex(List.of(keys.split(" ")), body);
+  }
+
+  /** Returns work that takes long enough for a call that does not wait to overlap it. */
+  private Mono<Void> noted(String name) {
+    return Mono.fromRunnable(() -> events.add("+" + name))
+        .then(Mono.delay(Duration.ofMillis(20)))
+        .then(Mono.fromRunnable(() -> events.add("-" + name)));
+  }
+
+  /** Returns work that ends when it has been subscribed to twice. */
+  private static Mono<Void> meeting() {
+    CompletableFuture<Void> first = new CompletableFuture<>();
+    CompletableFuture<Void> second = new CompletableFuture<>();
+    return Mono.fromRunnable(() -> (first.complete(null) ? first : second).complete(null))
+        .then(Mono.fromFuture(second, true));
+  }
+
+  @Test
+  void callsForOneLock_runInTheirOrder(CapturedOutput log) {
+    inTransaction(Mono.when(lock("a", noted("1")), lock("a", noted("2")), lock("a", noted("3"))));
+
+    assertThat(events).containsExactly("+1", "-1", "+2", "-2", "+3", "-3");
+    assertThat(log).doesNotContain(OVERLAP);
+  }
+
+  @Test
+  void longQueue_ofCallsThatEndAtOnce_doesNotOverflowTheStack() {
+    Flux<Integer> calls = Flux.range(0, 2_000).flatMap(i -> lock("a", Mono.just(i)), 2_000);
+
+    assertThat(inTransaction(calls.collectList())).hasSize(2_000);
+  }
+
+  @Test
+  void callsForDifferentLocks_overlap() {
+    Mono<Void> both = meeting();
+
+    assertThat(inTransaction(Mono.when(lock("a", both), lock("b", both)).thenReturn(1))).isOne();
+  }
+
+  @Test
+  void callsInsideACallForTheSameLock_overlap() {
+    Mono<Void> both = meeting();
+    Mono<Void> nested = Mono.when(lock("a", both), lock("a", both));
+
+    assertThat(inTransaction(lock("a", nested).thenReturn(1))).isOne();
+  }
+
+  @Test
+  void multiLock_waitsForEachOfItsLocks_andDelaysEach() {
+    inTransaction(
+        Mono.when(
+            lock("a", noted("a").then(noted("a"))),
+            lock("b", Mono.empty()),
+            lock("b a c", noted("all")),
+            lock("c", noted("c"))));
+
+    assertThat(events).containsExactly("+a", "-a", "+a", "-a", "+all", "-all", "+c", "-c");
+  }
+
+  @Test
+  void nestedCall_goesBeforeAMultiLockThatWaitsForItsEnclosingCall(CapturedOutput log) {
+    inTransaction(
+        Mono.when(lock("a", noted("a").then(lock("b", noted("b")))), lock("a b", noted("both"))));
+
+    assertThat(events).containsExactly("+a", "-a", "+b", "-b", "+both", "-both");
+    assertThat(log).doesNotContain(OVERLAP);
+  }
+
+  @Test
+  void nestedCalls_inAscendingOrder_waitForEachOther(CapturedOutput log) {
+    Mono<Void> both = meeting();
+
+    inTransaction(
+        Mono.when(
+            lock("a", both.then(lock("b", noted("ab")))),
+            lock("b", both.then(lock("c", noted("bc"))))));
+
+    assertThat(events).containsExactly("+bc", "-bc", "+ab", "-ab");
+    assertThat(log).doesNotContain(OVERLAP);
+  }
+
+  @Test
+  void nestedCalls_inOppositeOrder_overlapWithAWarning(CapturedOutput log) {
+    Mono<Void> both = meeting();
+
+    inTransaction(
+        Mono.when(
+            lock("a", both.then(lock("b", noted("ab")))),
+            lock("b", both.then(lock("a", noted("ba"))))));
+
+    assertThat(events).hasSize(4);
+    assertThat(log).contains("CallOrderTest$Work.mutex " + OVERLAP);
+  }
+
+  @Test
+  void subscriberOfAFlux_canCallAMethodWithTheSameLock() {
+    Mono<Long> calls = work.rows(3).concatMap(row -> lock("a", Mono.just(row))).count();
+
+    // Would exceed the limit if each Flux delayed its subscriber's first call by a second.
+    assertThat(inTransaction(calls.repeat(29).collectList())).containsOnly(3L);
+  }
+
+  @Test
+  void fluxesThatAreZipped_overlapWithAWarning(CapturedOutput log) {
+    assertThat(inTransaction(Flux.zip(work.rows(1_000), work.rows(1_000)).count()))
+        .isEqualTo(1_000);
+    await().untilAsserted(() -> assertThat(log).contains("CallOrderTest$Work.rows " + OVERLAP));
+  }
+
+  @Test
+  void fluxThatIsMergedWithACall_endsFirst(CapturedOutput log) {
+    Flux<Integer> merged = Flux.merge(work.rows(1_000), lock("a", Mono.just(-1)));
+
+    assertThat(inTransaction(merged.collectList())).hasSize(1_001).endsWith(-1);
+    assertThat(log).doesNotContain(OVERLAP);
+  }
+
+  /** Takes 30 seconds. */
+  @Tag("slow")
+  @Test
+  void callsThatWaitForEachOtherUnseen_overlapWithAWarning(CapturedOutput log) {
+    Mono<Void> both = meeting();
+
+    transactional(Mono.when(lock("a", both), lock("a", both))).block();
+
+    await().untilAsserted(() -> assertThat(log).contains(OVERLAP));
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void callsForASharedLock_shareOneLease_andOverlap(boolean isPermit) {
+    UnaryOperator<Mono<Void>> call = isPermit ? work::permit : work::read;
+    Mono<Void> both = meeting();
+    Mono<Long> leases = Mono.fromSupplier(context.getBean(ActiveCalls.class)::count);
+
+    assertThat(inTransaction(Mono.when(call.apply(both), call.apply(both)).then(leases))).isOne();
+  }
+
+  @Test
+  void readers_waitForTheWriterBeforeThem_andDelayTheNext() {
+    Mono<Void> both = meeting();
+
+    inTransaction(
+        Mono.when(
+            work.write(noted("w")),
+            work.read(both.then(noted("r"))),
+            work.read(both),
+            work.write(noted("w"))));
+
+    assertThat(events).containsExactly("+w", "-w", "+r", "-r", "+w", "-w");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      ints = {
+        TransactionDefinition.PROPAGATION_REQUIRES_NEW,
+        TransactionDefinition.PROPAGATION_NOT_SUPPORTED
+      })
+  void calls_whileTheirTransactionIsSuspended_runInTheirOrder(int propagation) {
+    Mono<Void> inner = with(propagation, Mono.when(lock("a", noted("2")), lock("a", noted("3"))));
+
+    Boolean isFree = inTransaction(lock("a", noted("1")).then(inner).then(isFreeLater("order:a")));
+
+    assertThat(events).containsExactly("+1", "-1", "+2", "-2", "+3", "-3");
+    assertThat(isFree).as("the outer transaction has released its lock").isFalse();
+  }
+
+  @Test
+  void callsWithTheirOwnNewTransactions_runInTheirOrder() {
+    int requiresNew = TransactionDefinition.PROPAGATION_REQUIRES_NEW;
+
+    inTransaction(
+        Mono.when(
+            lock("a", with(requiresNew, noted("1"))), lock("a", with(requiresNew, noted("2")))));
+
+    assertThat(events).containsExactly("+1", "-1", "+2", "-2");
+  }
+
+  @Test
+  void innerTransaction_releasesOnlyItsOwnLocks() {
+    Mono<Void> inner = with(TransactionDefinition.PROPAGATION_REQUIRES_NEW, lock("b", noted("b")));
+    Flux<Boolean> free = Flux.concat(isFreeLater("order:a"), isFreeLater("order:b"));
+
+    assertThat(inTransaction(lock("a", noted("a")).then(inner).then(free.collectList())))
+        .containsExactly(false, true);
+  }
+
+  private static Mono<Boolean> isFreeLater(String name) {
+    return Mono.fromFuture(() -> CompletableFuture.supplyAsync(() -> isFree(name)));
+  }
+
+  @Test
+  void cancellationOfACallThatIsAcquiring_doesNotCancelTheNextCall() {
+    CompletableFuture<Void> cancel = new CompletableFuture<>();
+    Mono<String> first = work.waiting().takeUntilOther(Mono.fromFuture(cancel));
+    CompletableFuture<List<String>> results;
+    try (Lease elsewhere = holdElsewhere("order:a")) {
+      results = transactional(Flux.merge(first, work.waiting()).collectList()).toFuture();
+      await().until(() -> !context.getBean(LockClient.class).admin().localWaiters().isEmpty());
+
+      cancel.complete(null);
+      elsewhere.release();
+    }
+
+    assertThat(results).succeedsWithin(LIMIT).isEqualTo(List.of("done"));
+  }
+
+  @Test
+  void cancellationOfACallThatWaits_doesNotStartTheNextCallEarly() {
+    Mono<Void> cancelled = lock("a", noted("2")).take(Duration.ofMillis(1));
+    CompletableFuture<Void> hasBeenCancelled = new CompletableFuture<>();
+
+    inTransaction(
+        Mono.when(
+            lock("a", Mono.fromFuture(hasBeenCancelled).then(noted("1"))),
+            cancelled.doOnTerminate(() -> hasBeenCancelled.complete(null)),
+            lock("a", noted("3"))));
+
+    assertThat(events).containsExactly("+1", "-1", "+3", "-3");
+  }
+
+  @Test
+  void callsOutsideATransaction_stillRefuseEachOther() {
+    Mono<Void> calls = Mono.when(lock("a", Mono.never()), lock("a", Mono.never()));
+
+    assertThatThrownBy(() -> with(TransactionDefinition.PROPAGATION_SUPPORTS, calls).block(LIMIT))
+        .isInstanceOf(LockTimeoutException.class);
+  }
+
+  @Test
+  void cancelledMethodThatGoesOn_refusesTheNextCall() {
+    CompletableFuture<Void> started = new CompletableFuture<>();
+    CompletableFuture<String> end = new CompletableFuture<>();
+    Mono<String> blocking = Mono.fromCallable(() -> started.complete(null) ? end.join() : "");
+    lock("a", blocking)
+        .takeUntilOther(Mono.fromFuture(started).publishOn(Schedulers.parallel()))
+        .block();
+
+    try {
+      assertThatThrownBy(() -> lock("a", Mono.empty()).block(LIMIT))
+          .isInstanceOf(LockTimeoutException.class);
+    } finally {
+      end.complete("done");
+    }
+  }
+}
