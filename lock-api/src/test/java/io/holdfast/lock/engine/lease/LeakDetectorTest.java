@@ -12,9 +12,11 @@ import io.holdfast.lock.LockOptions;
 import io.holdfast.lock.LossReason;
 import io.holdfast.lock.engine.EngineFixture;
 import io.holdfast.lock.testkit.ExpectedErrors;
+import java.lang.reflect.Proxy;
 import java.util.List;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Named;
 import org.junit.jupiter.api.Test;
@@ -140,5 +142,18 @@ class LeakDetectorTest {
 
     assertThat(lease.state()).isEqualTo(LeaseState.LOST);
     assertThat(lease.grant().schedule.isAbandoned()).isFalse();
+  }
+
+  /** The starter wraps locks in such proxies, and the JDK does not specify their package. */
+  @Test
+  void callSite_skipsAProxyOfTheJdk() {
+    Supplier<?> proxy =
+        (Supplier<?>)
+            Proxy.newProxyInstance(
+                getClass().getClassLoader(),
+                new Class<?>[] {Supplier.class},
+                (self, method, arguments) -> LeakDetector.callSite().get());
+
+    assertThat(proxy.get()).isEqualTo(LeakDetector.callSite().get());
   }
 }

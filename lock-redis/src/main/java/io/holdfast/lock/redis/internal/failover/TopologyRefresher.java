@@ -59,7 +59,7 @@ public final class TopologyRefresher implements FailureListener {
    */
   private static final Duration SEARCH_TIMEOUT = Duration.ofSeconds(5);
 
-  /** Lettuce announces a new topology just before it uses it. */
+  /** Older versions of Lettuce announce a new topology just before they use it. */
   private static final Duration UPDATE_DELAY = Duration.ofMillis(100);
 
   private static final Duration REFRESH_PAUSE = Duration.ofSeconds(1);

@@ -1,22 +1,51 @@
 package io.holdfast.lock.redis.internal.failover;
 
+import static java.util.concurrent.TimeUnit.MINUTES;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
 import io.holdfast.lock.redis.internal.connection.FailureListener.Reason;
 import io.holdfast.lock.redis.internal.connection.Failures;
 import io.holdfast.server.embedded.ClusterTopology;
+import io.holdfast.server.embedded.InMemoryRedis;
 import io.holdfast.server.embedded.Topology;
 import io.lettuce.core.cluster.RedisClusterClient;
+import io.lettuce.core.cluster.SlotHash;
 import io.lettuce.core.cluster.StatefulRedisClusterConnectionImpl;
 import io.lettuce.core.cluster.api.StatefulRedisClusterConnection;
 import io.lettuce.core.cluster.models.partitions.Partitions;
 import io.lettuce.core.cluster.models.partitions.RedisClusterNode;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
 @DisplayName("[embedded] Topology refresh")
 class TopologyRefresherIT {
+
+  /** Lettuce does not document whether its event comes before or after the update. */
+  @Test
+  void changeThatLettuceFinds_isReportedWhenTheConnectionUsesIt() throws Exception {
+    try (ClusterTopology nodes = Topology.cluster(3, 0);
+        RedisClusterClient client = RedisClusterClient.create(nodes.masters().get(0).uri())) {
+      StatefulRedisClusterConnection<String, String> connection = client.connect();
+      TopologyRefresher topology = new TopologyRefresher(client, connection);
+      int slot = SlotHash.getSlot("job");
+      CompletableFuture<Integer> portAtTheReport = new CompletableFuture<>();
+      topology.onChanged(
+          () ->
+              portAtTheReport.complete(
+                  connection.getPartitions().getMasterBySlot(slot).getUri().getPort()));
+      InMemoryRedis other =
+          nodes.masters().get((nodes.masters().indexOf(nodes.masterOf("job")) + 1) % 3);
+      nodes.moveSlotOf("job", other);
+
+      client.refreshPartitions();
+
+      assertThat(portAtTheReport.get(1, MINUTES)).isEqualTo(other.port());
+      topology.close();
+    }
+  }
 
   @Test
   void search_whileTheConnectionCloses_throwsNothing() {

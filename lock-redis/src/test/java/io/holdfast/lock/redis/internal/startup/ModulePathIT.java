@@ -7,6 +7,9 @@ import io.holdfast.lock.Lease;
 import io.holdfast.lock.LockClient;
 import io.holdfast.lock.redis.RedisLocks;
 import io.holdfast.server.embedded.InMemoryRedis;
+import io.lettuce.core.ClientOptions;
+import io.lettuce.core.RedisClient;
+import io.lettuce.core.SocketOptions;
 import java.io.File;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -44,6 +47,28 @@ class ModulePathIT {
                   .connect();
           Lease lease = client.lock("job").acquire()) {
         System.out.println("holds " + lease.lockName());
+      }
+    }
+  }
+
+  /** Connects through a Lettuce client of its own, which sets the times of TCP keepalive. */
+  public static final class OwnClientApplication {
+    private OwnClientApplication() {}
+
+    public static void main(String[] uris) {
+      try (RedisClient own = RedisClient.create(uris[0])) {
+        var keepAlive = SocketOptions.KeepAliveOptions.builder().enable().count(3).build();
+        own.setOptions(
+            ClientOptions.builder()
+                .socketOptions(SocketOptions.builder().keepAlive(keepAlive).build())
+                .build());
+        RedisLocks.builder()
+            .client(own)
+            .requestTimeout(Duration.ofSeconds(20))
+            .connectTimeout(Duration.ofSeconds(60))
+            .connect()
+            .close();
+        System.out.println("has connected");
       }
     }
   }
@@ -106,17 +131,26 @@ class ModulePathIT {
     assertThat(run(ModuleCheck.MODULES)).contains("holds job");
   }
 
+  private static String runWithoutJdkNet(Class<?> application) throws Exception {
+    try (InMemoryRedis redis = InMemoryRedis.start()) {
+      return java(
+          "--limit-modules=java.se,jdk.unsupported",
+          "--class-path=" + System.getProperty("java.class.path"),
+          application.getName(),
+          redis.uri());
+    }
+  }
+
   /** Neither {@code jdeps} nor the module system finds that Lettuce may use this module. */
   @Test
   void application_inARuntimeWithoutJdkNet_getsItsLock() throws Exception {
-    try (InMemoryRedis redis = InMemoryRedis.start()) {
-      assertThat(
-              java(
-                  "--limit-modules=java.se,jdk.unsupported",
-                  "--class-path=" + System.getProperty("java.class.path"),
-                  Application.class.getName(),
-                  redis.uri()))
-          .contains("holds job");
-    }
+    assertThat(runWithoutJdkNet(Application.class)).contains("holds job");
+  }
+
+  /** The oldest versions of Lettuce ignore the times, and the others fail. */
+  @Test
+  void ownClient_inARuntimeWithoutJdkNet_connectsOrIsToldWhichModuleIsMissing() throws Exception {
+    assertThat(runWithoutJdkNet(OwnClientApplication.class))
+        .containsAnyOf("has connected", "TCP keepalive needs the module jdk.net");
   }
 }

@@ -59,8 +59,12 @@ class TlsIT {
     }
 
     private static RedisLocks.Builder trusting(TlsCertificate certificate, int port) {
+      return trusting(certificate, "rediss://127.0.0.1:" + port);
+    }
+
+    private static RedisLocks.Builder trusting(TlsCertificate certificate, String uri) {
       return RedisLocks.builder()
-          .uri("rediss://127.0.0.1:" + port)
+          .uri(uri)
           .connectTimeout(Duration.ofMinutes(1)) // The first handshake of a JVM loads many classes.
           .tls(
               SslOptions.builder()
@@ -104,6 +108,16 @@ class TlsIT {
                       .formatted(tlsPort)
                   + " another host name); use a host name that the certificate names, or add this"
                   + " one to it");
+    }
+
+    /** The JDK has another message if the certificate has no host name at all. */
+    @Test
+    void connect_byNameWithCertificateForAnAddress_reportsReason() {
+      TlsCertificate certificate = serverFor("127.0.0.1");
+
+      assertThatThrownBy(() -> trusting(certificate, "rediss://localhost:" + tlsPort).connect())
+          .isInstanceOf(BackendException.class)
+          .hasMessageContaining("(its certificate is for another host name)");
     }
 
     @Test

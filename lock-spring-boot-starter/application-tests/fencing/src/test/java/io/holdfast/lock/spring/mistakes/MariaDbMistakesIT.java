@@ -11,6 +11,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -19,7 +20,7 @@ import org.springframework.jdbc.core.StatementCallback;
 
 /** Runs the contract on a real MariaDB server. */
 @DisplayName("[mariadb]")
-@Tag("slow")
+@Tag("ci")
 @EnabledIf(
     value = "io.holdfast.lock.fencing.MariaDbServer#isAvailable",
     disabledReason = "MariaDB is not installed")
@@ -40,6 +41,7 @@ class MariaDbMistakesIT {
   }
 
   @Nested
+  @Tag("slow")
   class WithJdbc extends MistakesContract {
     WithJdbc() {
       super(Access.JDBC);
@@ -52,6 +54,7 @@ class MariaDbMistakesIT {
   }
 
   @Nested
+  @Tag("slow")
   class WithJpa extends MistakesContract {
     WithJpa() {
       super(Access.JPA);
@@ -64,6 +67,7 @@ class MariaDbMistakesIT {
   }
 
   @Nested
+  @Tag("slow")
   class WithMyBatis extends MistakesContract {
     WithMyBatis() {
       super(Access.MYBATIS);
@@ -72,6 +76,19 @@ class MariaDbMistakesIT {
     @Override
     String url() {
       return url;
+    }
+  }
+
+  /** Only the driver's internal state shows whether the transaction has a snapshot yet. */
+  @Test
+  void call_isReportedOnlyAfterTheFirstStatement() {
+    try (BankApplication app = new BankApplication(url, Access.JDBC)) {
+      Runnable call = () -> app.bank.locked(app::deposit);
+
+      assertThat(app.findingsOf(() -> app.bank.repeatable(call))).isEmpty();
+      assertThat(app.findingsOf(() -> app.bank.repeatable(app.afterARead(call))))
+          .extracting(Finding::kind)
+          .containsExactly("snapshot-before-lock");
     }
   }
 

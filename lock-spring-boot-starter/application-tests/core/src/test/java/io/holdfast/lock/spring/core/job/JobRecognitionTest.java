@@ -45,6 +45,7 @@ import org.springframework.scheduling.annotation.SchedulingConfigurer;
 import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
 import org.springframework.scheduling.config.CronTask;
 import org.springframework.scheduling.config.ScheduledTaskRegistrar;
+import org.springframework.scheduling.support.PeriodicTrigger;
 import org.springframework.scheduling.support.ScheduledMethodRunnable;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
@@ -294,13 +295,19 @@ class JobRecognitionTest extends VirtualJobs {
     assertThat(errors(output)).singleElement().asString().contains("ERROR", "another Trigger");
   }
 
-  @Test
-  void lambdaThatCodeSchedules_isLoggedAsAnErrorOnce(CapturedOutput output) {
+  /** The JDK repeats a task with a fixed rate, and Spring repeats a task with a trigger. */
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void lambdaThatCodeSchedules_isLoggedAsAnErrorOnce(boolean hasTrigger, CapturedOutput output) {
     Cron job = start(Cron.class, "job.cron=-").getBean(Cron.class);
     ThreadPoolTaskScheduler scheduler = new ThreadPoolTaskScheduler();
     scheduler.initialize();
     try {
-      Future<?> calls = scheduler.scheduleAtFixedRate(job::run, Duration.ofMillis(10));
+      Duration period = Duration.ofMillis(10);
+      Future<?> calls =
+          hasTrigger
+              ? scheduler.schedule(job::run, new PeriodicTrigger(period))
+              : scheduler.scheduleAtFixedRate(job::run, period);
       await().until(() -> work.runs.size() > 1);
       calls.cancel(false);
     } finally {
