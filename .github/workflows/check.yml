@@ -88,8 +88,13 @@ jobs:
         with:
           distribution: temurin
           java-version: 17
-      - name: Install Redis, and give the browser a sandbox
+      - uses: mamba-org/setup-micromamba@v3
+        with:
+          init-shell: none
+      # As in the job "check". The script installs the rest.
+      - name: Remove MySQL, and give the browser a sandbox
         run: |
-          sudo apt-get update -qq && sudo apt-get install -qq -y redis-server
+          sudo apt-get purge -qq -y 'mysql-server*' 'mysql-client*'
+          sudo rm -rf /var/lib/mysql /etc/mysql/FROZEN
           sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0
       - run: .ci/newest-libraries
