@@ -10,7 +10,8 @@ public final class MariaDbServer extends DatabaseProcess {
   private static final Path PROGRAM = Path.of("/usr/sbin/mariadbd");
 
   private MariaDbServer() {
-    super("jdbc:mariadb://127.0.0.1:%s/mysql?user=root");
+    // The server has no certificate, and since version 4 the driver demands TLS by default.
+    super("jdbc:mariadb://127.0.0.1:%s/mysql?user=root&sslMode=disable");
   }
 
   /** Returns whether MariaDB is installed where Debian's package installs it. */
