@@ -247,7 +247,7 @@ class RentedRedisIT {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"SHARDING_PROXY", "DECLARED_KEYS_ONLY", "SERVERLESS"})
+    @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "REDIS_6_0")
     void raisedFencingToken_countsForNextLease(Service service) throws Exception {
       LockClient client = connect(standIn(service).client());
 
@@ -372,6 +372,21 @@ class RentedRedisIT {
 
       assertThat(second.fencingToken())
           .isStrictlyBetween(first.fencingToken(), third.get(1, MINUTES).fencingToken());
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"SHARDING_PROXY", "DECLARED_KEYS_ONLY"})
+    void fencingTokens_continueFromCounterOfEarlierVersions(Service service) throws Exception {
+      StandIn redis = standIn(service);
+      long aheadOfClock = 8_000_000_000_000_000L;
+      for (TestServer shard : redis.servers()) {
+        RawRedis.at(shard.port()).command("SET", "holdfast:fence", Long.toString(aheadOfClock));
+      }
+      LockClient client = connect(redis.client());
+
+      for (String name : NAMES) {
+        assertThat(client.lock(name).acquire().fencingToken()).isGreaterThan(aheadOfClock);
+      }
     }
 
     @Test

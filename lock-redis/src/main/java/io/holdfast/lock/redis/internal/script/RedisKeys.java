@@ -255,7 +255,7 @@ public final class RedisKeys {
 
   /** Returns a key that all locks of a slot share. */
   private String slotKey(String lock, String name) {
-    return profile.isSharded()
+    return profile.isSharded() && profile.keyRule() != ServerProfile.KeyRule.FIRST_KEY
         ? prefix + ":{" + SlotTags.of(ClusterSlots.of(lock)) + "}:" + name
         : prefix + ':' + name;
   }

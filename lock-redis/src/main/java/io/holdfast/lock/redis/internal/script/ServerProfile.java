@@ -16,7 +16,7 @@ public record ServerProfile(KeyRule keyRule, boolean hasTime, boolean deliversMe
   /** An open source Redis Cluster. */
   public static final ServerProfile CLUSTER = new ServerProfile(KeyRule.ONE_SLOT, true, true);
 
-  /** Which keys a script may use. Each rule is stricter than the one before. */
+  /** Which keys a script may use. */
   public enum KeyRule {
     /** Any key, also one that the script does not declare in KEYS. */
     ANY,
@@ -25,10 +25,12 @@ public record ServerProfile(KeyRule keyRule, boolean hasTime, boolean deliversMe
     /** Only declared keys of one slot, as in a cluster. */
     ONE_SLOT,
     /**
-     * Only the declared keys of one lock. A proxy sends the script to the shard of its first key,
-     * by a hash function that need not be that of a cluster. Its shards may not forward messages to
-     * each other.
+     * Any key, but only on the shard of the first key. A proxy chooses that shard by a hash
+     * function that need not be that of a cluster, so a script may use only one lock. Each shard
+     * has its own fencing counter, under the name that clients of earlier versions use there.
      */
+    FIRST_KEY,
+    /** As {@link #FIRST_KEY}, but the keys must be in one slot, including the fencing counter. */
     ONE_LOCK
   }
 
@@ -41,11 +43,11 @@ public record ServerProfile(KeyRule keyRule, boolean hasTime, boolean deliversMe
    * Returns whether there may be several shards. PUBLISH then counts the subscribers of only one.
    */
   public boolean isSharded() {
-    return keyRule == KeyRule.ONE_SLOT || keyRule == KeyRule.ONE_LOCK;
+    return keyRule == KeyRule.ONE_SLOT || hasHiddenShards();
   }
 
   /** Returns whether the address is a proxy whose shards do not show as those of a cluster. */
   public boolean hasHiddenShards() {
-    return keyRule == KeyRule.ONE_LOCK;
+    return keyRule == KeyRule.FIRST_KEY || keyRule == KeyRule.ONE_LOCK;
   }
 }

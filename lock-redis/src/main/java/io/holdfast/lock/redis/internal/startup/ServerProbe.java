@@ -75,7 +75,9 @@ record ServerProbe(ScriptExecutor redis, RedisKeys keys, String inbox) {
     KeyRule rule = keys.profile().isSharded() ? keys.profile().keyRule() : findKeyRule();
     RightsCheck rights = new RightsCheck(redis.address(), BlockingWait.join(asked));
     List<Hazard> hazards = rights.hazards(lock[0]);
-    boolean deliversMessages = rights.allows("PUBLISH") && rule != KeyRule.ONE_LOCK;
+    // The shards behind a proxy may not forward messages to each other.
+    boolean deliversMessages =
+        rights.allows("PUBLISH") && rule != KeyRule.FIRST_KEY && rule != KeyRule.ONE_LOCK;
     ServerProfile found = new ServerProfile(rule, rights.allows("TIME"), deliversMessages);
     if (!found.hasTime()
         && join(new RestrictedExecutor(redis).run(Scripts.CLOCK, lock)) == REFUSED) {
@@ -104,7 +106,7 @@ record ServerProbe(ScriptExecutor redis, RedisKeys keys, String inbox) {
     // A miss proves nothing if the marker was not written, or was evicted or lost in a failover.
     boolean hasLasted = join(step("delete", marker)) == 1;
     if (reads.contains(REFUSED) || (hasLasted && reads.contains(0L))) {
-      return KeyRule.ONE_LOCK;
+      return reads.contains(REFUSED) ? KeyRule.ONE_LOCK : KeyRule.FIRST_KEY;
     }
     return join(undeclared) == REFUSED ? KeyRule.DECLARED : KeyRule.ANY;
   }

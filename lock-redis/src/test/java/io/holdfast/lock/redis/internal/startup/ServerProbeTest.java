@@ -78,7 +78,7 @@ class ServerProbeTest {
   void missedMarker_showsShards() {
     steps.put("read", 0L);
 
-    assertThat(profile().keyRule()).isEqualTo(KeyRule.ONE_LOCK);
+    assertThat(profile()).isEqualTo(new ServerProfile(KeyRule.FIRST_KEY, true, false));
   }
 
   @Test
@@ -92,7 +92,7 @@ class ServerProbeTest {
   void refusalOfTwoKeys_showsShards_whateverItsText() {
     steps.put("read", refused);
 
-    assertThat(profile().keyRule()).isEqualTo(KeyRule.ONE_LOCK);
+    assertThat(profile()).isEqualTo(new ServerProfile(KeyRule.ONE_LOCK, true, false));
   }
 
   @Test
