@@ -123,6 +123,13 @@
         </dependency>
         <dependency>
           <groupId>io.holdfast</groupId>
+          <artifactId>lock-redis</artifactId>
+          <version>${project.version}</version>
+          <type>test-jar</type>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>io.holdfast</groupId>
           <artifactId>lock-test-server</artifactId>
           <scope>test</scope>
         </dependency>

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.holdfast.lock.redis.RedisScript;
+import java.lang.reflect.Field;
 import java.util.List;
 import java.util.Locale;
 import org.junit.jupiter.api.Test;
@@ -38,6 +39,19 @@ class ScriptTest {
     assertThat(Scripts.ACQUIRE.text()).contains("function chooseNextHolder");
     assertThat(Scripts.RELEASE.text()).contains("function chooseNextHolder");
     assertThat(Scripts.RENEW.text()).doesNotContain("chooseNextHolder");
+  }
+
+  /** restricted.lua replaces these commands only where they are called in this form. */
+  @Test
+  void timeAndPublish_areRunWithRedisCall() throws Exception {
+    for (Field field : Scripts.class.getFields()) {
+      RedisScript script = (RedisScript) field.get(null);
+      if (script != Scripts.RIGHTS) {
+        assertThat(script.text())
+            .as(field.getName())
+            .doesNotContainPattern("(?<![ .]call\\()'(TIME|PUBLISH)'");
+      }
+    }
   }
 
   @Test
