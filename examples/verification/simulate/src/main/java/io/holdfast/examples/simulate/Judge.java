@@ -311,7 +311,7 @@ final class Judge {
     }
     if (!isGranted) {
       justTimedOut.add(request);
-      timeline.after(ON_THE_WAY_NANOS, () -> justTimedOut.remove(request));
+      timeline.after(ON_THE_WAY_NANOS + pollNanos(), () -> justTimedOut.remove(request));
       refusedInTime(request);
       return;
     }
