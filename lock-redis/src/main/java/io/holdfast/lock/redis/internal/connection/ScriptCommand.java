@@ -163,6 +163,20 @@ class ScriptCommand<T> extends PendingReplies.PendingReply<T>
   }
 
   @Override
+  public boolean completeExceptionally(Throwable failure) {
+    if (!isDone() && !output.hasError() && mayGrant(script)) {
+      connection.onLostGrant(this);
+    }
+    return super.completeExceptionally(failure);
+  }
+
+  /** Decides by the name, because a quorum has scripts of its own. */
+  static boolean mayGrant(RedisScript script) {
+    String name = script.toString();
+    return name.endsWith("acquire.lua") || name.equals("vote.lua");
+  }
+
+  @Override
   public void cancel() {
     completeExceptionally(new RedisException("the connection was closed"));
   }

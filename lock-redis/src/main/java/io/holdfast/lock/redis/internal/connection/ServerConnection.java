@@ -47,11 +47,6 @@ public final class ServerConnection extends CommandConnection {
     return connection;
   }
 
-  /** Makes the close of this connection discard the requests that the server has not received. */
-  public void abandon() {
-    Sockets.abandon(connection, address());
-  }
-
   @Override
   public CompletionStage<Long> awaitReplicas(int replicas, Duration timeout) {
     return send(server -> server.waitForReplication(replicas, timeout.toMillis()));

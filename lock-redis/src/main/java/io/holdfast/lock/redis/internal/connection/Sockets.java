@@ -21,8 +21,11 @@ import org.slf4j.LoggerFactory;
  * <p>After an ordinary close, the kernel goes on retransmitting unacknowledged requests for
  * minutes. An acquisition could then reach Redis after its release, which was sent on the next
  * connection, and would block the lock for a whole lease time. With {@code SO_LINGER} 0, a close
- * discards those requests. A client that shuts down closes its sockets in the ordinary way, so that
- * its last releases are delivered.
+ * discards those requests.
+ *
+ * <p>A client that shuts down closes its sockets in the ordinary way, so that its last releases are
+ * delivered, unless an acquisition is still without a reply. The release behind that acquisition
+ * would not arrive, because the first reply to a closed socket ends the connection.
  */
 final class Sockets {
 

@@ -2,11 +2,15 @@ package io.holdfast.lock.redis.internal.connection;
 
 import static io.holdfast.lock.redis.testing.MovingMasterFixture.canAcquire;
 import static io.holdfast.lock.redis.testing.ReplicatedServers.inTime;
+import static java.util.concurrent.TimeUnit.MINUTES;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.holdfast.lock.LockClient;
+import io.holdfast.lock.LockUnavailableException;
 import io.holdfast.lock.redis.RedisLocks;
+import io.holdfast.lock.redis.internal.script.Scripts;
 import io.holdfast.lock.redis.testing.LogWarnings;
 import io.holdfast.lock.redis.testing.RedisContract;
 import io.holdfast.lock.redis.testing.ServerFixture;
@@ -32,9 +36,11 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIf;
 
 /** Which connections are reset. {@code PacketLossIT} shows the effect on a real network. */
-@DisplayName("[embedded] Abandoned sockets")
+@DisplayName("[real] Abandoned sockets")
+@EnabledIf("io.holdfast.server.testing.RealRedis#isAvailable")
 class SocketsIT extends ServerFixture {
 
   /** For each socket that was closed, whether that discarded its unsent data. */
@@ -42,7 +48,7 @@ class SocketsIT extends ServerFixture {
 
   @Override
   public TestServer start(String... config) {
-    return TestServer.embedded(config);
+    return TestServer.real(config);
   }
 
   private RedisClient observedClient() {
@@ -82,6 +88,67 @@ class SocketsIT extends ServerFixture {
     connect(RedisContract.patient().client(observedClient())).close();
 
     assertThat(resets).containsOnly(false);
+  }
+
+  @Test
+  void close_whileAnAcquisitionHasNoReply_resetsItsConnection() {
+    LockClient client = connect(RedisLocks.builder().client(observedClient()));
+    acquire(client, "warm-up").release();
+    acquire(client, "held");
+    server.stop();
+    closed(server::resume);
+    assertThatThrownBy(() -> client.lock(NAME).tryAcquire(Duration.ofMillis(1)))
+        .isInstanceOf(LockUnavailableException.class);
+
+    client.close();
+
+    assertThat(resets).contains(true);
+    server.resume(); // A paused server has received the releases, so it still runs them.
+    inTime().until(() -> command("EXISTS", "holdfast:{held}", KEY).equals(":0\r\n"));
+  }
+
+  @Test
+  void close_afterALateReply_resetsNoConnection() {
+    ServerConnection connection = connectionWithATimeoutOf(Duration.ofMillis(100));
+    server.stop();
+    assertThat(connection.run(Scripts.ACQUIRE, new String[0])).failsWithin(1, MINUTES);
+    server.resume();
+    inTime().until(() -> isAnswered(connection));
+
+    connection.close();
+
+    assertThat(resets).containsOnly(false);
+  }
+
+  @Test
+  void close_whileAReleaseHasNoReply_resetsNoConnection() {
+    ServerConnection connection = connectionWithATimeoutOf(Duration.ofMillis(100));
+    server.stop();
+    closed(server::resume);
+    assertThat(connection.run(Scripts.RELEASE, new String[0])).failsWithin(1, MINUTES);
+
+    connection.close();
+
+    assertThat(resets).containsOnly(false);
+  }
+
+  private ServerConnection connectionWithATimeoutOf(Duration timeout) {
+    RedisClient client = observedClient();
+    return ServerConnection.over(
+        client.connect(), new Endpoint(server.uri(), client, timeout, ""), FailureListener.NONE);
+  }
+
+  private static boolean isAnswered(ServerConnection connection) {
+    return connection
+        .run(Scripts.RAISE_COUNTER, new String[] {"counter"}, "1")
+        .handle((reply, failure) -> failure == null)
+        .toCompletableFuture()
+        .join();
+  }
+
+  @Test
+  void scriptsThatAcquire_areKnownByTheirNames() {
+    assertThat(List.of(Scripts.ACQUIRE, Scripts.SHARED_ACQUIRE)).allMatch(ScriptCommand::mayGrant);
   }
 
   @Test

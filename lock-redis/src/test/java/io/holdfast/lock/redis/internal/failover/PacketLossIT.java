@@ -51,6 +51,7 @@ class PacketLossIT {
     FAILED_ACQUISITION_WITH_A_SUBCLASS,
     FAILED_ACQUISITION_IN_A_CLUSTER,
     FAILED_REQUEST_TO_A_NODE_OF_A_QUORUM,
+    FAILED_ACQUISITION_BY_A_CLIENT_THAT_CLOSES,
     RELEASE_BY_A_CLIENT_THAT_CLOSES
   }
 
@@ -125,6 +126,7 @@ class PacketLossIT {
           failToAcquire(builder.uri(server.uri()).cluster());
         }
         case FAILED_REQUEST_TO_A_NODE_OF_A_QUORUM -> failToWriteAtANode();
+        case FAILED_ACQUISITION_BY_A_CLIENT_THAT_CLOSES -> failAndClose(builder.uri(server.uri()));
         case RELEASE_BY_A_CLIENT_THAT_CLOSES -> closeWhileHolding(builder.uri(server.uri()));
       }
       run("/usr/sbin/iptables -F");
@@ -144,6 +146,17 @@ class PacketLossIT {
 
       run("/usr/sbin/iptables -D INPUT -p tcp --syn -j DROP");
       until(() -> releases() >= 2); // The client sends no third one.
+    }
+
+    private void failAndClose(RedisLocks.Builder builder) throws Exception {
+      try (LockClient client = builder.connect()) {
+        acquire(client, "warm-up").release();
+        dropPacketsOfOpenConnections();
+        run("/usr/sbin/iptables -A INPUT -p tcp --syn -j DROP");
+
+        assertThatThrownBy(() -> client.lock(NAME).tryAcquire(Duration.ofMillis(100)))
+            .isInstanceOf(LockUnavailableException.class);
+      }
     }
 
     private long releases() {
