@@ -209,6 +209,36 @@ sealed interface Fault {
     }
   }
 
+  /**
+   * The network drops all packets of a link, and the client then replaces its connection.
+   *
+   * @param retransmissionNanos zero, because the client resets the old connection. Anything else
+   *     plants the bug of an ordinary close, after which the kernel retransmits a request.
+   */
+  record PacketsDropped(int client, int master, long nanos, long retransmissionNanos)
+      implements Fault {
+    @Override
+    public void strike(World world) {
+      Link link = world.link(client, master);
+      link.holdRequests(true);
+      link.holdReplies(true);
+      world
+          .timeline()
+          .after(
+              nanos,
+              () -> {
+                link.abandon(retransmissionNanos);
+                link.holdRequests(false);
+                link.holdReplies(false);
+              });
+    }
+
+    @Override
+    public boolean losesMessages() {
+      return true;
+    }
+  }
+
   /** The next request runs twice. */
   record RequestRepeated(int client, int master) implements Fault {
     @Override

@@ -309,6 +309,20 @@ final class Link implements RedisNode {
     timeline.after(nanos, () -> holdReplies(false));
   }
 
+  /**
+   * Replaces a connection whose requests are held up.
+   *
+   * @param retransmissionNanos when the kernel sends the oldest request again; zero if the client
+   *     resets the connection. The master's reply to a closed socket ends the retransmissions.
+   */
+  void abandon(long retransmissionNanos) {
+    Runnable oldest = heldRequests.peek();
+    reset();
+    if (oldest != null && retransmissionNanos > 0) {
+      timeline.after(retransmissionNanos, oldest);
+    }
+  }
+
   /** Sets an additional delay for all messages. */
   void slow(long nanos) {
     slowness = nanos;

@@ -265,12 +265,13 @@ record Schedule(
   }
 
   /**
-   * Gives some schedules errors in timers or silent subscriptions instead of a quarter of their
-   * faults. A few get a burst of timeouts and nothing else, because nothing may go wrong then.
+   * Gives some schedules errors in timers, silent subscriptions or packet loss instead of a quarter
+   * of their faults. A few get a burst of timeouts and nothing else, because nothing may go wrong
+   * then.
    */
   private Schedule withClientTrouble(SplittableRandom random) {
     int drawn = random.nextInt(64);
-    if ((kind != Kind.STORM && kind != Kind.ONE_SERVER) || drawn > 16) {
+    if ((kind != Kind.STORM && kind != Kind.ONE_SERVER) || (drawn > 16 && drawn < 60)) {
       return this;
     }
     if (drawn == 0) {
@@ -285,11 +286,17 @@ record Schedule(
     List<Planned> changed = new ArrayList<>(faults);
     for (int i = 0; i < FAULTS; i += 4) {
       int client = random.nextInt(CLIENTS);
-      Fault fault =
-          drawn % 2 == 0
-              ? new Fault.ErrorInTimer(client, random.nextInt(8))
-              : new Fault.SubscriptionSilent(
-                  client, random.nextInt(masters()), random.nextLong(MILLI, 100 * MILLI) * scale);
+      Fault fault;
+      if (drawn <= 16 && drawn % 2 == 0) {
+        fault = new Fault.ErrorInTimer(client, random.nextInt(8));
+      } else {
+        int master = random.nextInt(masters());
+        long nanos = random.nextLong(MILLI, 100 * MILLI) * scale;
+        fault =
+            drawn <= 16
+                ? new Fault.SubscriptionSilent(client, master, nanos)
+                : new Fault.PacketsDropped(client, master, nanos, /* retransmissionNanos= */ 0);
+      }
       changed.set(i, new Planned(faults.get(i).atNanos(), fault));
     }
     return with(changed);

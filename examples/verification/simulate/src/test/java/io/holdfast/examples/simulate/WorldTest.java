@@ -2,8 +2,11 @@ package io.holdfast.examples.simulate;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.time.Duration;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -54,6 +57,34 @@ class WorldTest {
     Simulation simulation = new Simulation(1, 100, seed -> Schedule.of(seed, false));
 
     assertThat(simulation.run(3, false).digest()).isEqualTo(simulation.run(1, false).digest());
+  }
+
+  /** Returns the violations in schedules whose last requests of one client are dropped. */
+  private static List<Violation> afterPacketLoss(Duration retransmission) {
+    return LongStream.rangeClosed(1, 400)
+        .mapToObj(Schedule::ofOneServer)
+        .filter(any -> any.kind() == Schedule.Kind.ONE_SERVER && any.scale() > 1)
+        .limit(20)
+        .map(
+            schedule -> {
+              long nanos = schedule.lengthNanos() / 8;
+              Fault loss = new Fault.PacketsDropped(0, 0, nanos, retransmission.toNanos());
+              long atNanos = schedule.lengthNanos() - nanos;
+              return schedule.with(List.of(new Schedule.Planned(atNanos, loss)));
+            })
+        .flatMap(schedule -> new World(schedule, false).run().violations().stream())
+        .toList();
+  }
+
+  @Test
+  void packetLoss_withAReset_leavesNoLock() {
+    assertThat(afterPacketLoss(Duration.ZERO)).isEmpty();
+  }
+
+  @Test
+  void packetLoss_withARetransmissionAfterTheSecondRelease_leavesALock() {
+    assertThat(afterPacketLoss(Duration.ofMillis(1_500)))
+        .anyMatch(violation -> violation.invariant() == Violation.Invariant.NO_LOCK_LEFT);
   }
 
   @Test
