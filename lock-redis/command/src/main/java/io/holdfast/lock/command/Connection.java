@@ -187,6 +187,9 @@ final class Connection {
     if (servers.credentials() != null) {
       builder.credentials(servers.credentials());
     }
+    if (servers.sentinelCredentials() != null) {
+      builder.sentinelCredentials(servers.sentinelCredentials());
+    }
     return builder.connect();
   }
 

@@ -53,6 +53,10 @@ enum Option {
           + " Default without -h, -p and -n: HOLDFAST_REDIS_URI."),
   CLUSTER("-c --cluster", "", "The address is a node of a cluster. Usually detected."),
   USER("--user", "NAME", "The user. Its password is in REDISCLI_AUTH."),
+  SENTINEL_USER(
+      "--sentinel-user",
+      "NAME",
+      "The user at the Sentinels. Its password is in HOLDFAST_SENTINEL_PASSWORD."),
   ASK_PASSWORD("--askpass", "", "Ask for the password."),
   /** Exists only to be refused with the reason. */
   PASSWORD("-a --pass", "PASSWORD", ""),

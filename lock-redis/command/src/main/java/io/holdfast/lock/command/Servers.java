@@ -16,15 +16,18 @@ import org.jspecify.annotations.Nullable;
  *
  * @param uris may contain passwords
  * @param credentials null if there are none, or if the URIs contain them
+ * @param sentinelCredentials the login at the Sentinels themselves; null if there is none
  */
 @SuppressWarnings("deprecation") // The builders take the provider that every Lettuce has.
 record Servers(
     List<String> uris,
     SslOptions tls,
     @Nullable RedisCredentialsProvider credentials,
+    @Nullable RedisCredentialsProvider sentinelCredentials,
     String keyPrefix) {
 
   private static final String PASSWORD_VARIABLE = "REDISCLI_AUTH";
+  private static final String SENTINEL_VARIABLE = "HOLDFAST_SENTINEL_PASSWORD";
   private static final String URI_VARIABLE = "HOLDFAST_REDIS_URI";
   private static final int HIGHEST_PORT = 65_535;
 
@@ -54,6 +57,11 @@ record Servers(
         uris,
         tls,
         containPassword(uris) ? null : credentials(arguments, environment),
+        login(
+            arguments,
+            Option.SENTINEL_USER,
+            environment.getOrDefault(SENTINEL_VARIABLE, ""),
+            SENTINEL_VARIABLE),
         arguments.get(Option.KEY_PREFIX, RedisLocks.DEFAULT_KEY_PREFIX));
   }
 
@@ -101,16 +109,20 @@ record Servers(
         arguments.has(Option.ASK_PASSWORD)
             ? askPassword()
             : environment.getOrDefault(PASSWORD_VARIABLE, "");
+    return login(arguments, Option.USER, password, PASSWORD_VARIABLE + ", or use --askpass");
+  }
+
+  private static @Nullable RedisCredentialsProvider login(
+      Arguments arguments, Option user, String password, String passwordSource) {
     if (password.isEmpty()) {
-      if (arguments.has(Option.USER)) {
-        throw CommandException.usage(
-            "--user needs a password: set " + PASSWORD_VARIABLE + ", or use --askpass");
+      if (arguments.has(user)) {
+        throw CommandException.usage(user + " needs a password: set " + passwordSource);
       }
       return null;
     }
     Arguments.requireReadable("The password", password);
     RedisCredentials credentials =
-        RedisCredentials.just(arguments.get(Option.USER), password.toCharArray());
+        RedisCredentials.just(arguments.get(user), password.toCharArray());
     return RedisCredentialsProvider.from(() -> credentials);
   }
 
@@ -167,7 +179,7 @@ record Servers(
     String options = uris.get(0).replaceFirst("^[^/]*//[^/?]*", "");
     List<String> others =
         addresses.stream().map(one -> (isEncrypted() ? withTls(one) : one) + options).toList();
-    return new Servers(others, tls, credentials, keyPrefix);
+    return new Servers(others, tls, credentials, sentinelCredentials, keyPrefix);
   }
 
   /** Omits the URIs. */

@@ -60,6 +60,30 @@ class ConnectionIT {
   }
 
   @Test
+  void sentinels_withTheirOwnLogin_areUsedOrNameItsSettings() {
+    try (RealRedis sentinel =
+        RealRedis.startSentinel(
+            redis.port(),
+            "sentinel auth-pass main " + PASSWORD,
+            "requirepass watch",
+            "user few on >other &* +@all")) {
+      String ls = "ls -u redis-sentinel://127.0.0.1:%d#main".formatted(sentinel.port());
+
+      assertThat(call(ls, "watch").status()).isZero();
+      assertThat(call(ls + " --sentinel-user few", "other").status()).isZero();
+      assertThat(call(ls, "").errors()).contains("NOAUTH", "HOLDFAST_SENTINEL_PASSWORD");
+      assertThat(call(ls + " --sentinel-user few", "").errors())
+          .contains("--sentinel-user needs a password: set HOLDFAST_SENTINEL_PASSWORD");
+    }
+  }
+
+  private static Command.Result call(String line, String sentinelPassword) {
+    return Command.call(
+        Map.of("REDISCLI_AUTH", PASSWORD, "HOLDFAST_SENTINEL_PASSWORD", sentinelPassword),
+        line.split(" "));
+  }
+
+  @Test
   void wrongPassword_isReportedWithoutIt() {
     Command.Result result = run("wr0ng");
 

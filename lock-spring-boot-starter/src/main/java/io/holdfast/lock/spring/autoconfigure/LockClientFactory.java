@@ -9,10 +9,12 @@ import io.holdfast.lock.spring.internal.connection.SslBundleConverter;
 import io.holdfast.lock.spring.internal.lifecycle.ClientSource;
 import io.holdfast.lock.spring.internal.lifecycle.RestartableLockClient;
 import io.lettuce.core.RedisCredentialsProvider;
+import io.lettuce.core.StaticCredentialsProvider;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.springframework.util.StringUtils;
 
 /** Creates lock clients with the settings of the application. */
 @SuppressWarnings("deprecation") // Lettuce 6 has only RedisCredentialsProvider.
@@ -132,6 +134,13 @@ final class LockClientFactory {
       builder.tls(SslBundleConverter.options(details::sslBundle, details.uris()));
       if (details.isCluster()) {
         builder.cluster();
+      }
+      LockProperties.Sentinel login = properties.redis().sentinel();
+      if (StringUtils.hasLength(login.password())) {
+        builder.sentinelCredentials(
+            new StaticCredentialsProvider(
+                StringUtils.hasLength(login.username()) ? login.username() : null,
+                login.password().toCharArray()));
       }
       return withCredentials(builder).connect();
     } catch (IllegalArgumentException | IllegalStateException e) {

@@ -225,6 +225,7 @@ public record LockProperties(
    * @param acceptedHazards Hazards that are not reported, by the first word of their warning, such
    *     as persistence.
    * @param awaitReplicas Replicas that must acknowledge each grant.
+   * @param sentinel Login at the Sentinels of a redis-sentinel:// address.
    */
   public record Redis(
       @Nullable String uri,
@@ -234,7 +235,8 @@ public record LockProperties(
       @DefaultValue("10s") Duration connectTimeout,
       @DefaultValue("warn") HazardPolicy hazards,
       @DefaultValue List<String> acceptedHazards,
-      @DefaultValue AwaitReplicas awaitReplicas) {
+      @DefaultValue AwaitReplicas awaitReplicas,
+      @DefaultValue Sentinel sentinel) {
 
     /** Creates the settings. */
     @ConstructorBinding
@@ -269,6 +271,43 @@ public record LockProperties(
           hazards,
           acceptedHazards,
           new AwaitReplicas(0, Duration.ofMillis(200)));
+    }
+
+    /** Creates settings for Sentinels without a password. */
+    public Redis(
+        @Nullable String uri,
+        List<String> clusterNodes,
+        Ssl ssl,
+        Duration requestTimeout,
+        Duration connectTimeout,
+        HazardPolicy hazards,
+        List<String> acceptedHazards,
+        AwaitReplicas awaitReplicas) {
+      this(
+          uri,
+          clusterNodes,
+          ssl,
+          requestTimeout,
+          connectTimeout,
+          hazards,
+          acceptedHazards,
+          awaitReplicas,
+          new Sentinel(null, null));
+    }
+  }
+
+  /**
+   * The login at the Sentinels. The user name and password in the URI are those of the master.
+   *
+   * @param username User name at the Sentinels. If not set, the default user is used.
+   * @param password Password at the Sentinels. If not set, the client does not log in there.
+   */
+  public record Sentinel(@Nullable String username, @Nullable String password) {
+
+    /** Omits the password. */
+    @Override
+    public String toString() {
+      return "Sentinel[username=%s]".formatted(username);
     }
   }
 

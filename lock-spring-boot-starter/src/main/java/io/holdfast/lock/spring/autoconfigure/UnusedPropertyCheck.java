@@ -2,6 +2,7 @@ package io.holdfast.lock.spring.autoconfigure;
 
 import io.holdfast.lock.spring.LockAdvisor;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -79,8 +80,11 @@ final class UnusedPropertyCheck {
     switch (inUse) {
       case EMBEDDED -> {} // Tests use the embedded server with the settings of production.
       case QUORUM -> warn(reason, "redis.");
-      case SEPARATE_REDIS -> checkOneRedis(reason, "redlock.");
-      case APPLICATION_REDIS -> checkOneRedis(reason, "redlock.", "redis.ssl.");
+      case SEPARATE_REDIS -> {
+        checkOneRedis(reason, "redlock.");
+        checkSentinelLogin();
+      }
+      case APPLICATION_REDIS -> checkOneRedis(reason, "redlock.", "redis.ssl.", "redis.sentinel.");
       case OWN_CLIENT -> warn(reason, "key-prefix", "owner", "fail-fast", "redis.", "redlock.");
     }
     if (hasOwnDetails(inUse)) {
@@ -124,6 +128,15 @@ final class UnusedPropertyCheck {
     warn(reason, unused);
     if (!set.contains("redis.await-replicas.replicas")) {
       warn("holdfast.lock.redis.await-replicas.replicas is not set", "redis.await-replicas.");
+    }
+  }
+
+  private void checkSentinelLogin() {
+    String uri = String.valueOf(properties.redis().uri()).toLowerCase(Locale.ROOT);
+    if (!uri.contains("-sentinel:") && !hasOwnDetails(LockDeployment.SEPARATE_REDIS)) {
+      warn("holdfast.lock.redis.uri names no Sentinels", "redis.sentinel.");
+    } else if (!set.contains("redis.sentinel.password")) {
+      warn("holdfast.lock.redis.sentinel.password is not set", "redis.sentinel.");
     }
   }
 

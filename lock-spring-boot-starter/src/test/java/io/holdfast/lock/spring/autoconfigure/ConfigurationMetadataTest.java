@@ -30,6 +30,8 @@ class ConfigurationMetadataTest {
           "holdfast.lock.accepted-mistakes",
           "holdfast.lock.redis.accepted-hazards",
           "holdfast.lock.redis.cluster-nodes",
+          "holdfast.lock.redis.sentinel.password",
+          "holdfast.lock.redis.sentinel.username",
           "holdfast.lock.redis.ssl.bundle",
           "holdfast.lock.redis.uri",
           "holdfast.lock.redlock.longest-lease-time",

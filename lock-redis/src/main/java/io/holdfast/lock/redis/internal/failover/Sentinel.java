@@ -140,8 +140,9 @@ final class Sentinel implements Reconnector.Owner<Sentinel.Events> {
         return BackendException.permanentFailure(
             ("The Sentinel at %s:%s said %s: Sentinels have their own user name and password. Set"
                     + " them with sentinelCredentials(...); in Spring Boot with"
-                    + " holdfast.lock.redis.sentinel.username and .password, or"
-                    + " spring.data.redis.sentinel.username and .password without a URI for locks;"
+                    + " holdfast.lock.redis.sentinel.username and"
+                    + " holdfast.lock.redis.sentinel.password, or"
+                    + " spring.data.redis.sentinel.* if locks have no URI;"
                     + " for the command with --sentinel-user and HOLDFAST_SENTINEL_PASSWORD")
                 .formatted(uri.getHost(), uri.getPort(), code),
             refusal);

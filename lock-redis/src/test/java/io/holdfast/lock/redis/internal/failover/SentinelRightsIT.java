@@ -70,7 +70,8 @@ class SentinelRightsIT extends ServerFixture {
         .hasMessageContainingAll(
             "The Sentinel at 127.0.0.1:%d said %s".formatted(sentinel.port(), code),
             "sentinelCredentials",
-            "holdfast.lock.redis.sentinel.username and .password",
+            "holdfast.lock.redis.sentinel.username",
+            "holdfast.lock.redis.sentinel.password",
             "HOLDFAST_SENTINEL_PASSWORD")
         .hasMessageNotContainingAny("s3cret", "wr0ng");
     assertThat(log.soFar()).noneMatch(line -> line.contains("+psubscribe"));

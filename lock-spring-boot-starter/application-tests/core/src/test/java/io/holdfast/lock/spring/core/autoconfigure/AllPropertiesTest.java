@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.holdfast.lock.spring.core.LockFixture;
 import io.holdfast.server.embedded.ClusterTopology;
 import io.holdfast.server.embedded.InMemoryRedis;
+import io.holdfast.server.embedded.InMemorySentinel;
 import io.holdfast.server.embedded.Topology;
+import io.holdfast.server.testing.RespClient;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -47,6 +49,7 @@ class AllPropertiesTest {
 
   private static final Map<String, InMemoryRedis> SERVERS = new HashMap<>();
   private static ClusterTopology cluster;
+  private static InMemorySentinel sentinel;
   private static AotBuild build;
 
   /**
@@ -76,12 +79,18 @@ class AllPropertiesTest {
     Stream.of("a", "b", "c").forEach(name -> SERVERS.put(name, InMemoryRedis.start()));
     cluster = Topology.cluster(3, 0, Duration.ofMinutes(1));
     SERVERS.put("cluster", cluster.masterOf("{report}"));
+    sentinel = InMemorySentinel.builder().monitor("main", SERVERS.get("a").port(), 1).start();
+    try (RespClient admin = RespClient.connect(sentinel.port())) {
+      admin.command("ACL", "SETUSER", "shop", "on", ">other", "&*", "+@all");
+      admin.command("ACL", "SETUSER", "default", ">secret");
+    }
     build = new AotBuild(folder, SERVERS);
   }
 
   @AfterAll
   static void close() throws IOException {
     build.close();
+    sentinel.close();
     cluster.close();
     SERVERS.values().forEach(InMemoryRedis::close);
   }
@@ -144,6 +153,8 @@ class AllPropertiesTest {
         seconds("fencing.timeout", 60),
         text("redis.uri", uris("b")),
         list("redis.cluster-nodes", String.join(",", cluster.uris())),
+        text("redis.sentinel.username", "shop"),
+        text("redis.sentinel.password", "secret"),
         text("redis.ssl.bundle", "absent"),
         seconds("redis.request-timeout", 60),
         seconds("redis.connect-timeout", 90),
@@ -263,6 +274,10 @@ class AllPropertiesTest {
       settings.put(PREFIX + "redlock.delayed-restart", "no-node");
     } else if (!List.of("embedded", "redis.cluster-nodes").contains(row.name())) {
       settings.put(PREFIX + "redis.uri", uris("a"));
+    }
+    if (row.name().startsWith("redis.sentinel.")) {
+      settings.put(PREFIX + "redis.uri", "redis-sentinel://127.0.0.1:" + sentinel.port() + "#main");
+      settings.put(PREFIX + "redis.sentinel.password", "other");
     }
     if (row.name().startsWith("redis.await-replicas.")) {
       settings.put(PREFIX + "redis.await-replicas.replicas", "1");
