@@ -78,6 +78,7 @@ class RentedRedisIT {
   abstract static class RentedRedis extends ServerFixture {
 
     private static final String PROBE = "io.holdfast.lock.redis.internal.startup.ServerProbe";
+    private static final String REFUSALS = "io.holdfast.lock.redis.internal.connection.RefusalLog";
     private static final List<String> NAMES =
         IntStream.range(0, 6).mapToObj(i -> "job-" + i).toList();
 
@@ -89,6 +90,11 @@ class RentedRedisIT {
       return redis.servers().stream()
           .map(shard -> RawRedis.at(shard.port()).command("DBSIZE").strip())
           .toList();
+    }
+
+    /** Leaves out the messages of tests that run at the same time. */
+    private static List<String> about(String uri, LogWarnings log) {
+      return log.soFar().stream().filter(line -> line.matches(".*" + uri + "\\D.*")).toList();
     }
 
     // ---- connecting
@@ -109,7 +115,7 @@ class RentedRedisIT {
 
       connect(redis.client());
 
-      assertThat(log.soFar())
+      assertThat(about(redis.uri(), log))
           .containsExactly("Adapting to the Redis at %s. %s".formatted(redis.uri(), differences));
       assertThat(sizes(redis)).containsOnly(":0");
     }
@@ -125,12 +131,12 @@ class RentedRedisIT {
     void connect_toOrdinaryRedis_adaptsToNothing_andLeavesNoKey(String preparation) {
       assertThat(command(preparation.split(" "))).startsWith("+");
       LogWarnings log = closed(new LogWarnings(PROBE, Level.INFO));
-      LogWarnings refusals = closed(new LogWarnings("io.holdfast.lock.redis.internal.connection"));
+      LogWarnings refusals = closed(new LogWarnings(REFUSALS));
 
       connect();
 
-      assertThat(log.soFar()).isEmpty();
-      assertThat(refusals.soFar()).isEmpty();
+      assertThat(about(server.uri(), log)).isEmpty();
+      assertThat(about(server.uri(), refusals)).isEmpty();
       assertThat(command("DBSIZE")).isEqualTo(":0\r\n");
     }
 
@@ -144,7 +150,7 @@ class RentedRedisIT {
 
       connect(redis.client());
 
-      assertThat(log.soFar()).singleElement().asString().contains("It has shards");
+      assertThat(about(redis.uri(), log)).singleElement().asString().contains("It has shards");
     }
 
     @Test
