@@ -26,6 +26,7 @@ import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.ImportRuntimeHints;
 import org.springframework.context.annotation.Role;
+import org.springframework.core.ResolvableType;
 import org.springframework.core.env.Environment;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
@@ -120,15 +121,18 @@ class LockClientConfiguration extends EarlyConfiguration {
     if (!beans.containsBean(CREDENTIALS) || beans.isTypeMatch(CREDENTIALS, type)) {
       return null;
     }
-    Object bean = beans.getBean(CREDENTIALS);
     Method adapt = ClassUtils.getMethodIfAvailable(type, "adapt", (Class<?>[]) null);
-    if (adapt != null && adapt.getParameterTypes()[0].isInstance(bean)) {
-      return type.cast(ReflectionUtils.invokeMethod(adapt, null, bean));
+    if (adapt != null && beans.isTypeMatch(CREDENTIALS, adapt.getParameterTypes()[0])) {
+      Object bean = beans.getBean(CREDENTIALS);
+      boolean isNullBean = !adapt.getParameterTypes()[0].isInstance(bean);
+      return isNullBean ? null : type.cast(ReflectionUtils.invokeMethod(adapt, null, bean));
     }
+    // Does not create the bean, which may be lazy or scoped, or depend on the lock client.
     LOG.warn(
-        "Locks do not use the bean {}, because it is a {}. Make it a RedisCredentialsProvider",
+        "Locks do not use the bean {}, because its type is {}. Declare it as a"
+            + " RedisCredentialsProvider",
         CREDENTIALS,
-        bean.getClass().getName());
+        ResolvableType.forClass(beans.getType(CREDENTIALS)));
     return null;
   }
 }

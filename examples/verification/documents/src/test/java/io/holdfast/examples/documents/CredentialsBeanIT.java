@@ -11,8 +11,11 @@ import io.lettuce.core.RedisCredentials;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 
 /**
  * The bean {@code lockRedisCredentials} with the type that Lettuce 7.9 has added. The starter's own
@@ -41,5 +44,17 @@ class CredentialsBeanIT {
                 }
               });
     }
+  }
+
+  @Test
+  @ExtendWith(OutputCaptureExtension.class)
+  void credentialsProvider_thatIsNull_isNotNamed(CapturedOutput output) {
+    new ApplicationContextRunner()
+        .withConfiguration(AutoConfigurations.of(LockAutoConfiguration.class))
+        .withPropertyValues("holdfast.lock.embedded=true")
+        .withBean("lockRedisCredentials", CredentialsProvider.class, () -> null)
+        .run(context -> assertThat(context).hasSingleBean(LockClient.class));
+
+    assertThat(output).doesNotContain("lockRedisCredentials");
   }
 }

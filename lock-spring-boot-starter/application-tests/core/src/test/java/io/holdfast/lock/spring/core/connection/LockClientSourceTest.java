@@ -154,6 +154,19 @@ class LockClientSourceTest extends LockFixture {
   }
 
   @Test
+  void credentialsBean_ofAnotherType_isNotCreatedForTheWarning() {
+    application()
+        .withBean(
+            "lockRedisCredentials",
+            String.class,
+            () -> {
+              throw new IllegalStateException("only available in production");
+            },
+            definition -> definition.setLazyInit(true))
+        .run(context -> assertHoldsOnServer(context.getBean(LockClient.class), "source:lazy"));
+  }
+
+  @Test
   void leaseTimeWithoutUnit_isRejected() {
     application()
         .withPropertyValues("holdfast.lock.lease-time=30")
