@@ -28,12 +28,17 @@ import org.springframework.context.annotation.Role;
 @AutoConfiguration(after = LockAutoConfiguration.class)
 @ConditionalOnBean(LockClient.class)
 @ConditionalOnSwitch(Switch.ANNOTATIONS)
-@Import({AutoProxyRegistrar.class, ShutdownConfiguration.class})
+@Import({
+  LockAnnotationAutoConfiguration.AnnotationPostProcessors.class,
+  AutoProxyRegistrar.class,
+  ShutdownConfiguration.class
+})
 public class LockAnnotationAutoConfiguration {
 
   /**
    * The beans that Spring creates together with the post-processors. Not a component, because a
-   * scan would ignore the conditions of the outer class.
+   * scan would ignore the conditions of the outer class. Imported, because Spring finds no nested
+   * class for a subclass that is not a component.
    */
   @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
   static class AnnotationPostProcessors extends EarlyConfiguration {

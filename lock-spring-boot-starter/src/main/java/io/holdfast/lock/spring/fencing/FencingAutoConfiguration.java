@@ -18,6 +18,7 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.ImportRuntimeHints;
 import org.springframework.context.annotation.Role;
 import org.springframework.util.function.SingletonSupplier;
@@ -160,6 +161,7 @@ import org.springframework.util.function.SingletonSupplier;
 @AutoConfiguration(after = LockAnnotationAutoConfiguration.class)
 @ConditionalOnBean(LockClient.class)
 @ConditionalOnSwitch(Switch.ANNOTATIONS)
+@Import(FencingAutoConfiguration.FencingPostProcessors.class)
 @ImportRuntimeHints({FencedConnection.Hints.class, MyBatisCaches.Hints.class})
 public class FencingAutoConfiguration {
 
@@ -172,7 +174,8 @@ public class FencingAutoConfiguration {
 
   /**
    * The beans that Spring creates together with the post-processors. Not a component, because a
-   * scan would ignore the conditions of the outer class.
+   * scan would ignore the conditions of the outer class. Imported, because Spring finds no nested
+   * class for a subclass that is not a component.
    */
   @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
   static class FencingPostProcessors extends EarlyConfiguration {

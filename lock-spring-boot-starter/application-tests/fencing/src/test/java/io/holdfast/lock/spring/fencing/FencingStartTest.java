@@ -90,6 +90,8 @@ class FencingStartTest {
     public void work() {}
   }
 
+  static class OwnFencing extends FencingAutoConfiguration {}
+
   /** Manages something other than a database. */
   static class QueueTransactionManager extends AbstractPlatformTransactionManager {
 
@@ -294,6 +296,23 @@ class FencingStartTest {
         .run(context -> context.getBean(Fenced.class).work());
 
     assertThat(output).contains("Fenced.work is fenced, but FencingAutoConfiguration is not");
+  }
+
+  /** Spring reads the nested classes of a configuration only if it is a component. */
+  @Test
+  void subclassOfTheAutoConfiguration_withoutAnnotations_wrapsTheDataSource() {
+    new ApplicationContextRunner()
+        .withPropertyValues(
+            "holdfast.lock.embedded=true",
+            "holdfast.lock.redis.request-timeout=30s",
+            "holdfast.lock.redis.connect-timeout=2m",
+            "holdfast.lock.fencing.initialize-schema=always")
+        .withUserConfiguration(
+            LockAutoConfiguration.class, LockAnnotationAutoConfiguration.class, OwnFencing.class)
+        .withBean(Fenced.class)
+        .withBean(JdbcDataSource.class, this::file)
+        .run(
+            context -> assertThat(AopUtils.isAopProxy(context.getBean(DataSource.class))).isTrue());
   }
 
   @Test

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.lock.Lease;
 import io.holdfast.lock.LockClient;
+import io.holdfast.lock.spring.autoconfigure.LockAnnotationAutoConfiguration;
 import io.holdfast.lock.spring.autoconfigure.LockAutoConfiguration;
 import io.holdfast.lock.spring.core.Bare;
 import io.holdfast.lock.spring.core.LockFixture;
@@ -89,6 +90,19 @@ class SwitchTest extends LockFixture {
                 assertThat(context.getBean(AtomicReference.class).toString()).isEqualTo("hello"));
   }
 
+  /** Spring reads the nested classes of a configuration only if it is a component. */
+  @Test
+  void subclassOfTheAutoConfiguration_withoutAnnotations_locksMethods() {
+    new ApplicationContextRunner()
+        .withPropertyValues(longTimeouts())
+        .withPropertyValues("holdfast.lock.embedded=true")
+        .withUserConfiguration(LockAutoConfiguration.class, OwnAnnotations.class)
+        .withBean(Bare.Worker.class)
+        .run(
+            context ->
+                assertThat(context.getBean(Bare.Worker.class).work("1")).isEqualTo("locked"));
+  }
+
   /** An application's configuration may be conditional on this bean. */
   @Test
   void locksOff_leaveNoBeanOfTheAutoConfiguration() {
@@ -172,6 +186,8 @@ class SwitchTest extends LockFixture {
     assertThat(output)
         .contains("LockAnnotationAutoConfiguration is not active", "Worker] run without their");
   }
+
+  static class OwnAnnotations extends LockAnnotationAutoConfiguration {}
 
   static class Greeting implements FactoryBean<Object>, InitializingBean {
 
