@@ -2,6 +2,7 @@ package io.holdfast.lock.spring.internal.call;
 
 import io.holdfast.lock.LeaseLostException;
 import io.holdfast.lock.spring.internal.method.DeclaredTransaction;
+import io.holdfast.lock.spring.internal.method.ExecutionModel;
 import io.holdfast.lock.spring.internal.transaction.DriverConnection;
 import io.holdfast.lock.spring.internal.transaction.OpenConnections;
 import java.sql.SQLException;
@@ -105,40 +106,44 @@ final class CommitGuard implements TransactionExecutionListener {
     }
   }
 
-  /** Returns whether the thread's read-only transaction is known to reject writes. */
-  private static boolean rejectsWrites() {
+  /** Returns whether a read-only transaction is known to reject writes. Queries its database. */
+  private static boolean rejectsWrites(TransactionExecution transaction) {
     try {
-      for (OpenConnections.Bound open : OpenConnections.all()) {
-        if (open.driver().enforcesReadOnly()) {
-          return !ignoresReadOnly();
-        }
-      }
-      return false;
+      DriverConnection driver = OpenConnections.ofTransaction(transaction);
+      return driver != null && driver.queryRejectsWrites() && !ignoresReadOnly();
     } catch (SQLException | RuntimeException e) {
       return false; // If afterBegin threw, Spring would leave the transaction open.
     }
   }
 
   /**
-   * Returns whether a read-only transaction must not commit, because it may write. Its call will
-   * fail at its end anyway. After an earlier commit it would not: the caller would then repeat work
-   * that has been done. That commit counts from its beginning, because its callbacks run before
-   * this listener is notified of its end.
+   * Returns whether a read-only transaction must not commit, because it may write. After an earlier
+   * commit, a refusal would make the caller repeat work that has been done. That commit counts from
+   * its beginning, because its callbacks run before this listener is notified of its end.
    */
-  private static boolean refusesReadOnly(CallLease call) {
-    return !call.hasBegunCommit() && call.loss() != null && !rejectsWrites();
+  private static boolean refusesReadOnly(CallLease call, TransactionExecution transaction) {
+    return !call.hasBegunCommit() && call.loss() != null && !rejectsWrites(transaction);
+  }
+
+  /** A task of Spring MVC does not, and a publisher may complete before it is cancelled. */
+  private static boolean failsAtItsEnd(CallLease call) {
+    ExecutionModel model = call.operation().executionModel();
+    return model == ExecutionModel.BLOCKING || model == ExecutionModel.COMPLETION_STAGE;
   }
 
   /**
    * A method that handles the loss may still need to read, for example to refund a payment. Spring
-   * rolls a marked transaction back without an exception.
+   * rolls a marked transaction back without an exception, so the call must report the loss.
    */
   @Override
   public void afterBegin(TransactionExecution transaction, @Nullable Throwable failure) {
     forEachCall(
         transaction,
         call -> {
-          if (failure == null && transaction.isReadOnly() && refusesReadOnly(call)) {
+          if (failure == null
+              && transaction.isReadOnly()
+              && failsAtItsEnd(call)
+              && refusesReadOnly(call, transaction)) {
             transaction.setRollbackOnly();
           }
         });
@@ -152,7 +157,7 @@ final class CommitGuard implements TransactionExecutionListener {
           if (!transaction.isReadOnly()) {
             call.ensureHeld();
             call.beginCommit();
-          } else if (refusesReadOnly(call)) {
+          } else if (refusesReadOnly(call, transaction)) {
             call.ensureHeld();
           }
         });

@@ -1,7 +1,9 @@
 package io.holdfast.lock.spring.internal.transaction;
 
 import java.sql.Connection;
+import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.sql.Statement;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -10,7 +12,7 @@ import org.springframework.util.ClassUtils;
 
 /**
  * The state of a connection that JDBC does not show. The drivers of MySQL, MariaDB and PostgreSQL
- * know that state without a request to the server, and no method of this class sends a request.
+ * know that state without a request to the server, so only {@link #queryRejectsWrites} sends one.
  *
  * @param connection the driver's own object, if the wrappers around it permit unwrapping
  */
@@ -44,6 +46,9 @@ public record DriverConnection(Connection connection) {
 
   /** The flag SERVER_STATUS_IN_TRANS of the MySQL protocol. */
   private static final int IN_TRANSACTION = 1;
+
+  /** The flag SERVER_STATUS_IN_TRANS_READONLY of the MySQL protocol. */
+  private static final int IN_READ_ONLY_TRANSACTION = 0x2000;
 
   /** Unwraps a connection that is open. */
   public static DriverConnection of(Connection open) throws SQLException {
@@ -104,13 +109,35 @@ public record DriverConnection(Connection connection) {
   }
 
   /**
-   * Returns whether the driver is known to reject writes while the connection is read-only. For
-   * many drivers, read-only is only a hint.
+   * Returns whether the server confirms that the transaction is read-only. For many drivers,
+   * read-only is only a hint, and SQL can override it. Sends a query.
    */
-  public boolean enforcesReadOnly() throws SQLException {
-    return Getters.get(connection, "hintReadOnly") instanceof Boolean postgres
-        ? postgres
-        : connection.getMetaData().getDriverName().startsWith("MySQL");
+  public boolean queryRejectsWrites() throws SQLException {
+    String query =
+        switch (connection.getMetaData().getDatabaseProductName()) {
+          case "PostgreSQL" -> "SHOW transaction_read_only";
+          case "MySQL", "MariaDB" ->
+              "SHOW VARIABLES WHERE variable_name IN ('transaction_read_only', 'tx_read_only')";
+          default -> null;
+        };
+    if (query == null || activity() == Activity.BUSY || overridesReadOnlySession()) {
+      return false;
+    }
+    try (Statement statement = connection.createStatement();
+        ResultSet setting = statement.executeQuery(query)) {
+      return setting.next()
+          && "on".equalsIgnoreCase(setting.getString(setting.getMetaData().getColumnCount()));
+    }
+  }
+
+  /** The variables of MySQL and MariaDB do not show {@code SET TRANSACTION READ WRITE}. */
+  private boolean overridesReadOnlySession() {
+    Object status = Getters.get(connection, "getContext", "getServerStatus");
+    if (status == null) {
+      status = Getters.get(connection, "getSession", "getServerSession", "getStatusFlags");
+    }
+    return status instanceof Integer flags
+        && (flags & (IN_TRANSACTION | IN_READ_ONLY_TRANSACTION)) == IN_TRANSACTION;
   }
 
   /** Returns whether {@code SERIALIZABLE} locks the current rows instead of reading a snapshot. */

@@ -10,7 +10,10 @@ import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.springframework.jdbc.datasource.ConnectionHandle;
 import org.springframework.jdbc.datasource.ConnectionHolder;
+import org.springframework.jdbc.datasource.JdbcTransactionObjectSupport;
 import org.springframework.jdbc.datasource.SimpleConnectionHandle;
+import org.springframework.transaction.TransactionExecution;
+import org.springframework.transaction.support.DefaultTransactionStatus;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.util.ClassUtils;
 
@@ -77,6 +80,19 @@ public final class OpenConnections {
       }
     }
     return all;
+  }
+
+  /** Returns the connection of a transaction; null unless it has one that is certainly open. */
+  public static @Nullable DriverConnection ofTransaction(TransactionExecution transaction)
+      throws SQLException {
+    Connection connection =
+        HAS_JDBC
+                && transaction instanceof DefaultTransactionStatus status
+                && status.getTransaction() instanceof JdbcTransactionObjectSupport jdbc
+                && jdbc.hasConnectionHolder()
+            ? of(jdbc.getConnectionHolder(), HAS_JPA && areJpaTransactionsConnected())
+            : null;
+    return connection == null ? null : DriverConnection.of(connection);
   }
 
   private static boolean areJpaTransactionsConnected() {

@@ -3,7 +3,7 @@
  *
  * <p>{@code TransactionRecord} follows its suspensions and its end, and keeps the state of the
  * packages above. {@code OpenConnections} finds its JDBC connections without opening any, and
- * {@code DriverConnection} reads their state without a query.
+ * {@code DriverConnection} reads their state.
  */
 @NullMarked
 package io.holdfast.lock.spring.internal.transaction;

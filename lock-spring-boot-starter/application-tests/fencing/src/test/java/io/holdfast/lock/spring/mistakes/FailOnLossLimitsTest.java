@@ -12,16 +12,28 @@ import io.holdfast.lock.spring.DistributedLock;
 import io.holdfast.lock.spring.mistakes.BankApplication.Access;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Executors;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.springframework.core.task.support.TaskExecutorAdapter;
 import org.springframework.jdbc.support.JdbcTransactionManager;
+import org.springframework.mock.web.MockHttpServletRequest;
+import org.springframework.mock.web.MockHttpServletResponse;
+import org.springframework.stereotype.Controller;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
+import org.springframework.web.bind.annotation.GetMapping;
+import org.springframework.web.context.request.RequestContextHolder;
+import org.springframework.web.context.request.ServletRequestAttributes;
+import org.springframework.web.context.request.async.StandardServletAsyncWebRequest;
+import org.springframework.web.context.request.async.WebAsyncManager;
+import org.springframework.web.context.request.async.WebAsyncTask;
+import org.springframework.web.context.request.async.WebAsyncUtils;
 
 /** Transaction managers that are no beans, and H2, which lets a read-only transaction write. */
 class FailOnLossLimitsTest {
@@ -37,6 +49,16 @@ class FailOnLossLimitsTest {
     @DistributedLock(name = "account", failOnLoss = true)
     public void pay(Runnable work) {
       template.executeWithoutResult(status -> work.run());
+    }
+  }
+
+  /** Returns before Spring MVC runs its work. */
+  @Controller
+  static class Pages {
+    @GetMapping
+    @DistributedLock(name = "account", failOnLoss = true)
+    public WebAsyncTask<?> show(Runnable work) {
+      return new WebAsyncTask<>(Executors.callable(work));
     }
   }
 
@@ -124,6 +146,33 @@ class FailOnLossLimitsTest {
     assertThatThrownBy(() -> bank.onlyFailingOnLoss(work)).isInstanceOf(LeaseLostException.class);
 
     assertThat(balances).containsExactly(0);
+    assertThat(app.balance()).isZero();
+  }
+
+  /** Nothing fails such a task at its end, so a silent rollback would pass for a success. */
+  @Test
+  void readOnlyTransaction_inATaskOfSpringMvc_failsTheTask() throws Exception {
+    Pages pages = app.context.getAutowireCapableBeanFactory().createBean(Pages.class);
+    MockHttpServletRequest request = new MockHttpServletRequest();
+    request.setAsyncSupported(true);
+    WebAsyncManager mvc = WebAsyncUtils.getAsyncManager(request);
+    mvc.setAsyncWebRequest(
+        new StandardServletAsyncWebRequest(request, new MockHttpServletResponse()));
+    mvc.setTaskExecutor(new TaskExecutorAdapter(Runnable::run));
+    Runnable work =
+        () -> {
+          app.loseLock();
+          bank.readOnly(app::deposit);
+        };
+
+    RequestContextHolder.setRequestAttributes(new ServletRequestAttributes(request));
+    try {
+      mvc.startCallableProcessing(pages.show(work));
+    } finally {
+      RequestContextHolder.resetRequestAttributes();
+    }
+
+    assertThat(mvc.getConcurrentResult()).isInstanceOf(LeaseLostException.class);
     assertThat(app.balance()).isZero();
   }
 

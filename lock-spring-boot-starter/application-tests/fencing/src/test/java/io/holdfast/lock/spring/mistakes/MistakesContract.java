@@ -25,6 +25,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
+import org.springframework.dao.TransientDataAccessResourceException;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 
@@ -470,9 +471,27 @@ abstract class MistakesContract {
 
   /** A rollback would detach the entities of an open session, and skip the callbacks. */
   @Test
-  void failOnLoss_readInACatchBlock_commitsIfTheDriverRejectsWrites() {
-    assertThat(stepsAfterARefusedCommit().contains("committed"))
-        .isEqualTo(!url().startsWith("jdbc:mariadb"));
+  void failOnLoss_readInACatchBlock_commits() {
+    assertThat(stepsAfterARefusedCommit()).contains("committed");
+  }
+
+  /** MySQL's driver rejects the write itself. */
+  @Test
+  void failOnLoss_readOnlyTransactionThatHasEnabledWrites_rollsBack() {
+    Runnable work =
+        () -> {
+          app.jdbc.execute("SET TRANSACTION READ WRITE");
+          app.jdbc.update("UPDATE account SET balance = 1");
+          app.loseLock();
+        };
+
+    assertThatThrownBy(() -> bank.onlyFailingOnLoss(() -> bank.readOnly(work)))
+        .isInstanceOf(
+            url().startsWith("jdbc:mysql")
+                ? TransientDataAccessResourceException.class
+                : LeaseLostException.class);
+
+    assertThat(app.balance()).isZero();
   }
 
   @Test

@@ -2,8 +2,10 @@ package io.holdfast.lock.spring.mistakes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.fail;
 
+import io.holdfast.lock.LeaseLostException;
 import io.holdfast.lock.fencing.MySqlServer;
 import io.holdfast.lock.spring.internal.mistakes.Finding;
 import io.holdfast.lock.spring.mistakes.BankApplication.Access;
@@ -18,6 +20,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.jdbc.core.ConnectionCallback;
 import org.springframework.jdbc.core.StatementCallback;
@@ -210,6 +213,30 @@ class MySqlMistakesIT {
       app.bank.inTransaction(app.afterARead(() -> app.bank.onlyLocked(withAuditLog)));
 
       assertThat(app.findings()).extracting(Finding::kind).containsExactly("snapshot-before-lock");
+    }
+  }
+
+  /** The driver does not see the writes of a function, so only the server can reject them. */
+  @ParameterizedTest
+  @CsvSource({"false, SELECT 1", "true, SET TRANSACTION READ WRITE"})
+  void failOnLoss_readOnlyTransactionThatTheServerLetsWrite_rollsBack(
+      boolean propagates, String firstStatement) {
+    try (BankApplication app =
+        new BankApplication(url + "&readOnlyPropagatesToServer=" + propagates, Access.JDBC)) {
+      app.jdbc.execute(
+          "CREATE FUNCTION IF NOT EXISTS deposit() RETURNS INT DETERMINISTIC"
+              + " BEGIN UPDATE account SET balance = 1; RETURN 1; END");
+      Runnable work =
+          () -> {
+            app.jdbc.execute(firstStatement);
+            app.jdbc.execute("SELECT deposit()");
+            app.loseLock();
+          };
+
+      assertThatThrownBy(() -> app.bank.onlyFailingOnLoss(() -> app.bank.readOnly(work)))
+          .isInstanceOf(LeaseLostException.class);
+
+      assertThat(app.balance()).isZero();
     }
   }
 }

@@ -2,7 +2,9 @@ package io.holdfast.lock.spring.mistakes;
 
 import static io.holdfast.lock.spring.mistakes.BankApplication.untilCompletion;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.holdfast.lock.LeaseLostException;
 import io.holdfast.lock.fencing.PostgresCluster;
 import io.holdfast.lock.spring.internal.mistakes.Finding;
 import io.holdfast.lock.spring.mistakes.BankApplication.Access;
@@ -19,6 +21,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.postgresql.PGConnection;
 import org.postgresql.copy.CopyIn;
 import org.springframework.jdbc.core.ConnectionCallback;
+import org.springframework.transaction.TransactionDefinition;
+import org.springframework.transaction.support.AbstractPlatformTransactionManager;
+import org.springframework.transaction.support.DefaultTransactionStatus;
+import org.springframework.transaction.support.TransactionTemplate;
 
 /** Runs the contracts on a real PostgreSQL server. */
 @DisplayName("[postgresql]")
@@ -164,5 +170,43 @@ class PostgresMistakesIT {
 
       assertThat(app.findings()).extracting(Finding::kind).containsExactly("snapshot-before-lock");
     }
+  }
+
+  @Test
+  void failOnLoss_readOnlyTransactionOfAnotherManager_isNotJudgedByThisDatabase() {
+    try (BankApplication app = new BankApplication(url, Access.JDBC)) {
+      CountingManager other = new CountingManager();
+      app.context.getAutowireCapableBeanFactory().initializeBean(other, "other");
+      TransactionTemplate reader = new TransactionTemplate(other);
+      reader.setReadOnly(true);
+      Runnable work = () -> reader.executeWithoutResult(status -> app.loseLock());
+
+      assertThatThrownBy(() -> app.bank.onlyFailingOnLoss(() -> app.bank.readOnly(work)))
+          .isInstanceOf(LeaseLostException.class);
+
+      assertThat(other.commits).isZero();
+    }
+  }
+
+  /** Stands for a resource without JDBC, such as a message broker. */
+  @SuppressWarnings("serial")
+  private static final class CountingManager extends AbstractPlatformTransactionManager {
+    int commits;
+
+    @Override
+    protected Object doGetTransaction() {
+      return new Object();
+    }
+
+    @Override
+    protected void doBegin(Object transaction, TransactionDefinition definition) {}
+
+    @Override
+    protected void doCommit(DefaultTransactionStatus status) {
+      commits++;
+    }
+
+    @Override
+    protected void doRollback(DefaultTransactionStatus status) {}
   }
 }
