@@ -23,18 +23,30 @@ import org.jspecify.annotations.Nullable;
  * a connection fails     its address goes to the end, and an outage begins or goes on
  * </pre>
  *
- * <p>A name is looked up once in each second of the clock while an outage is new, because a
- * failover may change the name. Otherwise it is looked up once in three seconds. Callers in between
- * share that lookup. The periods are aligned with the clock, so that the resolver's cache merges
- * the lookups for several ports or clients.
+ * <p>A name is looked up at most once in each period, and other callers share that lookup:
+ *
+ * <pre>
+ * state                                           period
+ * the start of an outage, when the name may move  1 s
+ * the last connection and lookup have succeeded   10 s
+ * otherwise                                       3 s, as in the checks of an idle client
+ * </pre>
+ *
+ * <p>The periods are aligned with the clock, so that the resolver's cache merges the lookups for
+ * several ports or clients.
  */
 final class KnownAddresses {
 
   static final long SECOND_NANOS = Duration.ofSeconds(1).toNanos();
   private static final long IDLE_NANOS = Duration.ofSeconds(3).toNanos();
-  private static final long LONG_OUTAGE_NANOS = Duration.ofSeconds(8).toNanos();
+  private static final long WORKING_NANOS = Duration.ofSeconds(10).toNanos();
+  private static final long LONG_OUTAGE_NANOS = Duration.ofSeconds(6).toNanos();
 
-  private record Lookup(long startedAt, CompletableFuture<List<InetSocketAddress>> answer) {}
+  private record Lookup(long startedAt, CompletableFuture<List<InetSocketAddress>> answer) {
+    boolean hasSucceeded() {
+      return answer.isDone() && !answer.isCompletedExceptionally();
+    }
+  }
 
   /** A series of failures, which also ends after a pause that is longer than the idle period. */
   private record Outage(long beganAt, long lastFailureAt) {}
@@ -47,6 +59,9 @@ final class KnownAddresses {
 
   @GuardedBy("this")
   private @Nullable Outage outage;
+
+  @GuardedBy("this")
+  private boolean hasConnected;
 
   @GuardedBy("this")
   private long patienceNanos = SECOND_NANOS;
@@ -62,7 +77,7 @@ final class KnownAddresses {
   /** Returns the answer of this period's lookup, and starts that lookup if there is none yet. */
   CompletionStage<List<InetSocketAddress>> lookUp(
       long now, Supplier<CompletionStage<List<InetSocketAddress>>> resolver) {
-    return lookUp(now, resolver, isNewOutage(now) ? SECOND_NANOS : IDLE_NANOS);
+    return lookUp(now, resolver, periodNanos(now));
   }
 
   /** Does the same with a period of one second, which is the shortest. */
@@ -108,9 +123,12 @@ final class KnownAddresses {
     return current != null && latest != null && latest.startedAt() - current.beganAt() >= 0;
   }
 
-  private boolean isNewOutage(long now) {
+  private synchronized long periodNanos(long now) {
     Outage current = outageAt(now);
-    return current != null && now - current.beganAt() < LONG_OUTAGE_NANOS;
+    if (current != null && now - current.beganAt() < LONG_OUTAGE_NANOS) {
+      return SECOND_NANOS;
+    }
+    return hasConnected && latest != null && latest.hasSucceeded() ? WORKING_NANOS : IDLE_NANOS;
   }
 
   private synchronized @Nullable Outage outageAt(long now) {
@@ -148,11 +166,13 @@ final class KnownAddresses {
 
   synchronized void succeeded(SocketAddress address) {
     addresses = startingWith(address, addresses);
+    hasConnected = true;
     outage = null;
   }
 
   synchronized void failed(SocketAddress address, long now) {
     addresses = addresses.stream().sorted(Comparator.comparing(address::equals)).toList();
+    hasConnected = false;
     extendOutage(now);
   }
 

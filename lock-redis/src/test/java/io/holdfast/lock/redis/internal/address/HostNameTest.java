@@ -45,7 +45,7 @@ class HostNameTest {
 
   @BeforeEach
   void beginAPeriod() {
-    time.advance(Duration.ofNanos(Math.floorMod(-time.nanoTime(), 3 * SECOND_NANOS)));
+    time.advance(Duration.ofNanos(Math.floorMod(-time.nanoTime(), 30 * SECOND_NANOS)));
   }
 
   private List<InetSocketAddress> addresses() {
@@ -85,6 +85,7 @@ class HostNameTest {
   void addressThatHasWorked_staysFirstInAnotherAnswer() {
     addresses();
     name.reporting(CompletableFuture::completedStage).apply(SECOND);
+    time.advance(Duration.ofSeconds(7));
 
     answerLater(CompletableFuture.completedStage(List.of(THIRD, SECOND)));
 
@@ -92,13 +93,27 @@ class HostNameTest {
   }
 
   @Test
-  void nameThatWorks_isLookedUpEveryThreeSeconds() {
+  void nameThatWorks_isLookedUpEveryTenSeconds() {
+    assertThat(lookupsIn(60, () -> name.connect(CompletableFuture::completedStage))).isEqualTo(6);
+  }
+
+  @Test
+  void nameThatWorks_whileDnsFails_isLookedUpEveryThreeSeconds() {
+    name.connect(CompletableFuture::completedStage);
+    time.advance(Duration.ofSeconds(27));
+    answerLater(CompletableFuture.failedStage(new UnknownHostException()));
+
+    assertThat(lookupsIn(60, name::lookUp)).isEqualTo(20);
+  }
+
+  @Test
+  void nameWithoutAConnectionYet_isLookedUpEveryThreeSeconds() {
     assertThat(lookupsIn(60, name::lookUp)).isEqualTo(20);
   }
 
   @Test
   void outage_hasALookupEachSecond_andThenTheIdleRate() {
-    assertThat(lookupsIn(8, this::failAndLookUp)).isEqualTo(8);
+    assertThat(lookupsIn(6, this::failAndLookUp)).isEqualTo(6);
     assertThat(lookupsIn(60, this::failAndLookUp)).isEqualTo(20);
   }
 
@@ -108,14 +123,14 @@ class HostNameTest {
 
     time.advance(Duration.ofSeconds(3));
 
-    assertThat(lookupsIn(8, this::failAndLookUp)).isEqualTo(8);
+    assertThat(lookupsIn(6, this::failAndLookUp)).isEqualTo(6);
   }
 
   @Test
   void unknownName_hasALookupEachSecond_andThenTheIdleRate() {
     answer = CompletableFuture.failedStage(new UnknownHostException());
 
-    assertThat(lookupsIn(8, name::lookUp)).isEqualTo(8);
+    assertThat(lookupsIn(6, name::lookUp)).isEqualTo(6);
     assertThat(lookupsIn(60, name::lookUp)).isEqualTo(20);
   }
 

@@ -228,8 +228,9 @@ class QuietClientTest {
   void outageOfTheMaster_hasTheIdleRateOfLookupsAfterItsStart() {
     stopTheMaster();
 
-    assertAtMost(costOfAMinute(), 700, 3_000, 27);
+    assertAtMost(costOfAMinute(), 700, 3_000, 25);
     assertAtMost(costOfAMinute(), 700, 3_000, 20);
+    assertThat(sentinels).allMatch(sentinel -> sentinel.lookups <= 6);
   }
 
   @Test
@@ -238,7 +239,7 @@ class QuietClientTest {
     stopTheMaster();
     onEvent.run();
 
-    assertAtMost(costOfAMinute(), 700, 0, 27);
+    assertAtMost(costOfAMinute(), 700, 0, 25);
     assertAtMost(costOfAMinute(), 700, 0, 20);
   }
 
@@ -247,20 +248,20 @@ class QuietClientTest {
     sentinels.get(0).isUp = false;
     stopTheMaster();
 
-    assertAtMost(costOfAMinute(Duration.ofSeconds(5)), 1_100, 3_600, 27);
+    assertAtMost(costOfAMinute(Duration.ofSeconds(5)), 1_100, 3_600, 25);
   }
 
   @Test
   void outageOfOneSentinel_withEvents_causesTwoQueriesASecond() {
     sentinels.get(0).isUp = false;
 
-    assertAtMost(costOfAMinute(Duration.ofSeconds(5)), 400, 1_600, 27);
+    assertAtMost(costOfAMinute(Duration.ofSeconds(5)), 400, 1_600, 25);
   }
 
   @Test
   void floodOfEvents_causesTwoQueriesASecondAfterItsStart() {
-    assertAtMost(costOfAMinute(Duration.ofMillis(1)), 450, 2_700, 21);
-    assertAtMost(costOfAMinute(Duration.ofMillis(1)), 360, 2_160, 21);
+    assertAtMost(costOfAMinute(Duration.ofMillis(1)), 450, 2_700, 20);
+    assertAtMost(costOfAMinute(Duration.ofMillis(1)), 360, 2_160, 20);
   }
 
   @Test
