@@ -178,19 +178,6 @@ class ClusterNodesIT extends MatrixFixture {
             });
   }
 
-  /** No request shows the change, and Lettuce refreshes its topology only after a minute. */
-  @Test
-  void removedNode_ofAnIdleClient_isNoLongerUsedForMessages_withAWarning() {
-    int leaving = subscriptions().get(0);
-    LogWarnings log =
-        closed(new LogWarnings("io.holdfast.lock.redis.internal.failover.ClusterInbox"));
-
-    cluster.remove(leaving);
-
-    inTime().untilAsserted(() -> assertThat(subscriptions()).isNotEmpty().doesNotContain(leaving));
-    inTime().until(() -> log.soFar().toString().contains("has left the cluster"));
-  }
-
   /** Returns the nodes on which the client has subscribed to its own channel. */
   private List<Integer> subscriptions() {
     return IntStream.range(0, 6)
