@@ -85,8 +85,9 @@ class CopiedClientIT extends ServerFixture {
   private void assertConnectsAfterADelayOf(CompletableFuture<Void> step) throws Exception {
     RedisLocks.Builder builder = builder().connectTimeout(CONNECT_TIMEOUT);
     Future<LockClient> connecting = threads.submit(() -> connect(builder));
+    inTime().until(() -> step.getNumberOfDependents() > 0); // The client has reached the step.
 
-    assertThatThrownBy(() -> connecting.get(CONNECT_TIMEOUT.toSeconds() + 2, SECONDS))
+    assertThatThrownBy(() -> connecting.get(CONNECT_TIMEOUT.toSeconds() + 3, SECONDS))
         .isInstanceOf(TimeoutException.class);
     step.complete(null);
 
