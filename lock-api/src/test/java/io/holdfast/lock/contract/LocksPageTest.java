@@ -195,11 +195,12 @@ class LocksPageTest {
       show(catalog);
       assertThat(lease.isHeld()).isTrue();
     }
-    Lease writing = lock.writeLock().acquire();
-    update(catalog, writing.fencingToken());
-    try (Lease reading = lock.downgrade(writing)) {
-      publish(catalog);
-      assertThat(reading.isHeld()).isTrue();
+    try (Lease writing = lock.writeLock().acquire()) {
+      update(catalog, writing.fencingToken());
+      try (Lease reading = lock.downgrade(writing)) {
+        publish(catalog);
+        assertThat(reading.isHeld()).isTrue();
+      }
     }
     assertThat(done).hasSize(3);
   }
