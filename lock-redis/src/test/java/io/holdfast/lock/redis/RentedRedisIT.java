@@ -128,12 +128,14 @@ class RentedRedisIT {
       "ACL SETUSER default -del",
       "ACL SETUSER default resetkeys ~holdfast:{*} ~holdfast:{*}:queue ~holdfast:fence"
     })
-    void connect_toOrdinaryRedis_adaptsToNothing_andLeavesNoKey(String preparation) {
+    void connect_toOrdinaryRedis_adaptsToNothing_andLeavesNoKey(String preparation)
+        throws Exception {
       assertThat(command(preparation.split(" "))).startsWith("+");
       LogWarnings log = closed(new LogWarnings(PROBE, Level.INFO));
       LogWarnings refusals = closed(new LogWarnings(REFUSALS));
 
-      connect();
+      probe(
+          RedisContract.patient().uri(server.uri()).connectTimeout(Duration.ofMinutes(1)), server);
 
       assertThat(about(server.uri(), log)).isEmpty();
       assertThat(about(server.uri(), refusals)).isEmpty();
@@ -141,16 +143,33 @@ class RentedRedisIT {
     }
 
     @Test
-    void connect_findsShards_althoughTheirMemoryIsFull() {
+    void connect_findsShards_althoughTheirMemoryIsFull() throws Exception {
       StandIn redis = standIn(Service.SHARDING_PROXY);
       for (TestServer shard : redis.servers()) {
         RawRedis.at(shard.port()).command("CONFIG", "SET", "maxmemory", "1");
       }
       LogWarnings log = closed(new LogWarnings(PROBE, Level.INFO));
 
-      connect(redis.client());
+      probe(redis.client(), redis.servers().get(0));
 
       assertThat(about(redis.uri(), log)).singleElement().asString().contains("It has shards");
+    }
+
+    /**
+     * Connects. Redis 8.8 refuses SUBSCRIBE while its memory is full, so there the memory is freed
+     * at the client's first SUBSCRIBE, which follows the probe.
+     */
+    private void probe(RedisLocks.Builder client, TestServer subscribedTo) throws Exception {
+      RawRedis redis = RawRedis.at(subscribedTo.port());
+      if (!redis.command("SUBSCRIBE", "any").startsWith("-OOM")) {
+        connect(client);
+        return;
+      }
+      redis.command("CONFIG", "RESETSTAT");
+      Future<LockClient> connecting = threads.submit(() -> connect(client));
+      await().until(() -> redis.command("INFO", "commandstats").contains("cmdstat_subscribe"));
+      redis.command("CONFIG", "SET", "maxmemory", "0");
+      connecting.get(1, MINUTES);
     }
 
     @Test
