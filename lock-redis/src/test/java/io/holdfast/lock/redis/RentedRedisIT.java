@@ -277,13 +277,17 @@ class RentedRedisIT {
       LockClient client = connect(standIn(service).client());
 
       for (String name : NAMES) {
-        long stored;
-        try (Lease lease = client.lock(name).acquire()) {
-          stored = lease.fencingToken() + Duration.ofDays(1).toNanos() / 1_000;
-          assertThat(lease.raiseFencingTokensAbove(stored)).isTrue();
-        }
-        assertThat(client.lock(name).acquire().fencingToken()).isGreaterThan(stored);
+        assertRaisedTokenCounts(client, name);
       }
+    }
+
+    private static void assertRaisedTokenCounts(LockClient client, String name) throws Exception {
+      long stored;
+      try (Lease lease = client.lock(name).acquire()) {
+        stored = lease.fencingToken() + Duration.ofDays(1).toNanos() / 1_000;
+        assertThat(lease.raiseFencingTokensAbove(stored)).isTrue();
+      }
+      assertThat(client.lock(name).acquire().fencingToken()).isGreaterThan(stored);
     }
 
     @ParameterizedTest
@@ -400,7 +404,7 @@ class RentedRedisIT {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"SHARDING_PROXY", "DECLARED_KEYS_ONLY"})
+    @EnumSource(names = {"SHARDING_PROXY", "CHECKING_PROXY", "DECLARED_KEYS_ONLY"})
     void fencingTokens_continueFromCounterOfEarlierVersions(Service service) throws Exception {
       StandIn redis = standIn(service);
       long aheadOfClock = 8_000_000_000_000_000L;

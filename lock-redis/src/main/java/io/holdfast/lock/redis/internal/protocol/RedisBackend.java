@@ -389,13 +389,14 @@ public final class RedisBackend implements LockBackend {
   /** Takes two steps, because a higher counter does no harm if the lock is lost in between. */
   @Override
   public CompletionStage<Boolean> raiseFencingTokens(LeaseKey key, long token) {
-    String[] counter = keys.raisedCounter(key);
+    String[] declared = keys.raisedCounter(key);
+    String counter = keys.fencingCounterOf(key.lockName());
     return renew(List.of(new Renewal(key, Duration.ZERO)))
         .thenCompose(
             verified ->
                 verified.get(0) == RenewalReply.RENEWED
                     ? redis
-                        .run(Scripts.RAISE_COUNTER, counter, Long.toString(token))
+                        .run(Scripts.RAISE_COUNTER, declared, Long.toString(token), counter)
                         .thenApply(reply -> true)
                     : CompletableFuture.completedStage(false));
   }

@@ -149,12 +149,13 @@ public final class RedisKeys {
       return NONE;
     }
     List<String> locks = mutexes.stream().map(one -> lock(one.lockName())).toList();
-    return Stream.of(
-            locks.stream(),
-            locks.stream().map(lock -> lock + QUEUE),
-            Stream.of(fencingCounter(locks.get(0))))
-        .flatMap(Function.identity())
-        .toArray(String[]::new);
+    return declarable(
+        Stream.of(
+                locks.stream(),
+                locks.stream().map(lock -> lock + QUEUE),
+                Stream.of(fencingCounter(locks.get(0))))
+            .flatMap(Function.identity())
+            .toArray(String[]::new));
   }
 
   /**
@@ -163,9 +164,7 @@ public final class RedisKeys {
    */
   public String[] mutex(String lockName) {
     String lock = lock(lockName);
-    return declaresAll
-        ? new String[] {lock, lock + QUEUE, fencingCounter(lock)}
-        : new String[] {lock};
+    return declaresAll ? declarable(lock, lock + QUEUE, fencingCounter(lock)) : new String[] {lock};
   }
 
   /** Returns the key of the fencing counter of a mutex. */
@@ -176,7 +175,7 @@ public final class RedisKeys {
   /** Returns the KEYS of raise-counter.lua, for a lock of any type. */
   public String[] raisedCounter(LeaseKey key) {
     String counter = fencingCounter(lock(key));
-    return profile.hasHiddenShards() ? new String[] {lock(key), counter} : new String[] {counter};
+    return profile.hasHiddenShards() ? declarable(lock(key), counter) : new String[] {counter};
   }
 
   /** Returns the KEYS of the scripts for a lock of any type but a latch. */
@@ -196,8 +195,8 @@ public final class RedisKeys {
     String fence = fencingCounter(holders);
     String capacity = holders + ":capacity";
     return family == Family.ELECTION
-        ? new String[] {holders, queue, fence, capacity, watchers(family, lockName)}
-        : new String[] {holders, queue, fence, capacity};
+        ? declarable(holders, queue, fence, capacity, watchers(family, lockName))
+        : declarable(holders, queue, fence, capacity);
   }
 
   /** Returns the keys of a latch and its watchers, or none if they need not be declared. */
@@ -242,6 +241,15 @@ public final class RedisKeys {
   /** Returns the key of the clients that are notified of changes. */
   public String watchers(Family family, String name) {
     return holders(family, name) + ":watchers";
+  }
+
+  /** Leaves out the fencing counter of a whole shard: a proxy may refuse keys of several slots. */
+  private String[] declarable(String... keys) {
+    if (profile.keyRule() != ServerProfile.KeyRule.FIRST_KEY) {
+      return keys;
+    }
+    String counter = fencingCounter(keys[0]);
+    return Stream.of(keys).filter(key -> !key.equals(counter)).toArray(String[]::new);
   }
 
   private String fencingCounter(String lock) {

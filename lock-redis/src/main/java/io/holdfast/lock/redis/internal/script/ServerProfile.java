@@ -30,7 +30,7 @@ public record ServerProfile(KeyRule keyRule, boolean hasTime, boolean deliversMe
      * has its own fencing counter, under the name that clients of earlier versions use there.
      */
     FIRST_KEY,
-    /** As {@link #FIRST_KEY}, but the keys must be in one slot, including the fencing counter. */
+    /** As {@link #FIRST_KEY}, but shards refuse that counter, so each slot has its own. */
     ONE_LOCK
   }
 

@@ -19,7 +19,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Finds out what scripts may do on a server, by trying it when a client connects. It takes three
- * round trips, or one in a cluster. What cannot be tried counts as it does on an open source Redis.
+ * round trips, four behind a sharding proxy, or one in a cluster. What cannot be tried counts as it
+ * does on an open source Redis.
  *
  * <p>A proxy may send each script to the shard of its first key, and check nothing. So one script
  * writes a marker, and scripts with other first keys look for it. Each step waits for the one
@@ -95,7 +96,7 @@ record ServerProbe(ScriptExecutor redis, RedisKeys keys, String inbox) {
   private KeyRule findKeyRule() {
     String marker = probeKey(inbox.substring(inbox.lastIndexOf(':') + 1));
     CompletionStage<List<Long>> written = step("write", marker);
-    CompletionStage<List<Long>> undeclared = step("undeclared", marker);
+    CompletionStage<List<Long>> undeclared = readCounter(marker);
     if (join(written) == REFUSED) {
       return KeyRule.ANY;
     }
@@ -106,9 +107,27 @@ record ServerProbe(ScriptExecutor redis, RedisKeys keys, String inbox) {
     // A miss proves nothing if the marker was not written, or was evicted or lost in a failover.
     boolean hasLasted = join(step("delete", marker)) == 1;
     if (reads.contains(REFUSED) || (hasLasted && reads.contains(0L))) {
-      return reads.contains(REFUSED) ? KeyRule.ONE_LOCK : KeyRule.FIRST_KEY;
+      return findRuleOfShards();
     }
     return join(undeclared) == REFUSED ? KeyRule.DECLARED : KeyRule.ANY;
+  }
+
+  /**
+   * Where every shard allows it, clients of earlier versions use one undeclared fencing counter on
+   * each. That counter can be ahead of the clock, so tokens would fall with any other counter.
+   */
+  private KeyRule findRuleOfShards() {
+    List<CompletionStage<List<Long>>> sent =
+        IntStream.range(0, READS).mapToObj(i -> readCounter(probeKey("" + i))).toList();
+    return sent.stream().map(ServerProbe::join).toList().contains(REFUSED)
+        ? KeyRule.ONE_LOCK
+        : KeyRule.FIRST_KEY;
+  }
+
+  /** Reads the fencing counter on the shard of the key, without declaring the counter. */
+  private CompletionStage<List<Long>> readCounter(String key) {
+    String counter = keys.fencingCounterOf("rights-check");
+    return redis.run(Scripts.PROBE_KEYS, new String[] {key}, "undeclared", counter);
   }
 
   private String probeKey(String hashTag) {

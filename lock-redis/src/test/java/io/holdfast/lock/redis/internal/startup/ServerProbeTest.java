@@ -92,6 +92,13 @@ class ServerProbeTest {
   void refusalOfTwoKeys_showsShards_whateverItsText() {
     steps.put("read", refused);
 
+    assertThat(profile()).isEqualTo(new ServerProfile(KeyRule.FIRST_KEY, true, false));
+  }
+
+  @Test
+  void shards_thatRefuseUndeclaredCounter_getCounterForEachSlot() {
+    steps.putAll(Map.of("read", 0L, "undeclared", refused));
+
     assertThat(profile()).isEqualTo(new ServerProfile(KeyRule.ONE_LOCK, true, false));
   }
 
