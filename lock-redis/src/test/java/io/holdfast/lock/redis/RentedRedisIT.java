@@ -1,8 +1,10 @@
 package io.holdfast.lock.redis;
 
+import static io.holdfast.lock.redis.testing.ShardProxy.Rule.DECLARED_KEYS;
 import static io.holdfast.lock.redis.testing.ShardProxy.Rule.LITERAL_COMMANDS;
 import static io.holdfast.lock.redis.testing.ShardProxy.Rule.NO_PUBLISH;
 import static io.holdfast.lock.redis.testing.ShardProxy.Rule.NO_TIME;
+import static io.holdfast.lock.redis.testing.ShardProxy.Rule.SAME_SLOT;
 import static io.holdfast.lock.testkit.RealTime.awaitRenewal;
 import static java.util.concurrent.TimeUnit.MINUTES;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -78,6 +80,7 @@ class RentedRedisIT {
   abstract static class RentedRedis extends ServerFixture {
 
     private static final String PROBE = "io.holdfast.lock.redis.internal.startup.ServerProbe";
+    private static final String FACTORY = "io.holdfast.lock.redis.internal.startup.BackendFactory";
     private static final String REFUSALS = "io.holdfast.lock.redis.internal.connection.RefusalLog";
     private static final List<String> NAMES =
         IntStream.range(0, 6).mapToObj(i -> "job-" + i).toList();
@@ -182,11 +185,27 @@ class RentedRedisIT {
     }
 
     @Test
-    void connect_toShardingProxy_refusesToAwaitReplicas() {
-      RedisLocks.Builder builder =
-          standIn(Service.SHARDING_PROXY).client().awaitReplicas(1, Duration.ofSeconds(1));
+    void connect_toShardingProxy_warnsOfAwaitReplicas() {
+      StandIn redis = standIn(Service.SHARDING_PROXY);
+      LogWarnings log = closed(new LogWarnings(FACTORY));
 
-      assertThatThrownBy(builder::connect).hasMessageContaining("remove awaitReplicas");
+      connect(redis.client().awaitReplicas(1, Duration.ofSeconds(1)));
+
+      assertThat(about(redis.uri(), log))
+          .singleElement()
+          .asString()
+          .contains("remove awaitReplicas");
+    }
+
+    @Test
+    void proxy_withDeclaredKeysOfOneSlot_raisesTokens_butRefusesToAwaitReplicas() throws Exception {
+      ShardProxy proxy =
+          closed(ShardProxy.inFrontOf(List.of(server.port()), SAME_SLOT, DECLARED_KEYS));
+      RedisLocks.Builder builder = RedisContract.patient().uri(proxy.uri());
+
+      assertRaisedTokenCounts(connect(builder), NAME);
+      assertThatThrownBy(builder.awaitReplicas(1, Duration.ofSeconds(1))::connect)
+          .hasMessageContaining("remove awaitReplicas");
     }
 
     // ---- locks

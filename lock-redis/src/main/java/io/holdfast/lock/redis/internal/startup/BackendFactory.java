@@ -7,12 +7,16 @@ import io.holdfast.lock.redis.internal.protocol.RedisBackend;
 import io.holdfast.lock.redis.internal.protocol.ReplicaAcknowledger;
 import io.holdfast.lock.redis.internal.script.Inbox;
 import io.holdfast.lock.redis.internal.script.RedisKeys;
+import io.holdfast.lock.redis.internal.script.ServerProfile;
+import io.holdfast.lock.redis.internal.script.ServerProfile.KeyRule;
 import io.holdfast.lock.spi.BackendException;
 import io.holdfast.lock.spi.ClientRuntime;
 import io.holdfast.lock.spi.LockBackend;
 import io.lettuce.core.SslOptions;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Connects the backend of a client: opens its connections, subscribes, and checks the server. Holds
@@ -26,6 +30,8 @@ public record BackendFactory(
     Duration connectTimeout,
     HazardRules hazards,
     ReplicaAcknowledger.@Nullable Policy replicas) {
+
+  private static final Logger LOG = LoggerFactory.getLogger(BackendFactory.class);
 
   /**
    * Connects, and starts again until the connect timeout is over if a reply is late, or if the
@@ -75,16 +81,27 @@ public record BackendFactory(
       backend.listen();
       new StartupCheck(hazards, target.uris()).run(opened, probed.hazards());
       if (replicas != null) {
-        if (probed.profile().hasHiddenShards()) {
-          String reason = " has shards, and WAIT may reach the wrong one; remove awaitReplicas";
-          throw BackendException.permanentFailure(backend.description() + reason, null);
-        }
+        checkWait(probed.profile(), backend.description());
         backend.awaitReplicas(opened.masterConnections().get(), replicas);
       }
       return backend;
     } catch (RuntimeException e) {
       backend.close();
       throw Connector.cannotOpen(backend.description(), e);
+    }
+  }
+
+  /**
+   * Behind a proxy, WAIT may confirm the writes of another shard. With {@code FIRST_KEY} that gets
+   * only a warning, because the locks of one shard work.
+   */
+  private static void checkWait(ServerProfile profile, String server) {
+    String advice = server + " has shards, and WAIT may reach the wrong one; remove awaitReplicas";
+    if (profile.keyRule() == KeyRule.ONE_LOCK) {
+      throw BackendException.permanentFailure(advice, null);
+    }
+    if (profile.keyRule() == KeyRule.FIRST_KEY) {
+      LOG.warn("{}", advice);
     }
   }
 
