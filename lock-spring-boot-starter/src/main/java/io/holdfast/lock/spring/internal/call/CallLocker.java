@@ -11,6 +11,7 @@ import io.holdfast.lock.spring.internal.method.LockedMethod;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
@@ -132,8 +133,9 @@ public final class CallLocker {
       @Nullable CallLease outer,
       Transactions transactions,
       CompletionStage<?> needed) {
-    List<SharedLease> held = heldAround(outer, transactions.kept());
-    LockRequest request = request(operation, names, !held.isEmpty());
+    List<SharedLease> held = heldAround(outer, transactions.kept(names));
+    boolean isNested = outer != null || transactions.keepsAny();
+    LockRequest request = request(operation, names, isNested);
     List<SharedLease> leases = new ArrayList<>(1);
     try {
       List<String> missing = join(request, held, leases);
@@ -142,7 +144,7 @@ public final class CallLocker {
             new CallLease(operation, names, leases, null, outer));
       }
       transactionPolicy.check(operation.method(), transactions);
-      return acquireAsync(request.forNames(missing), held, needed)
+      return acquireAsync(request.forNames(missing), isNested, transactions, needed)
           .thenApply(
               acquired -> {
                 leases.add(acquired);
@@ -152,7 +154,11 @@ public final class CallLocker {
           .exceptionallyCompose(
               failure -> {
                 SharedLease.leaveAll(leases);
-                return CompletableFuture.failedStage(failure);
+                Throwable cause = withoutWrapper(failure);
+                return CompletableFuture.failedStage(
+                    cause instanceof LockTimeoutException timeout
+                        ? explained(timeout, heldAround(outer, transactions.kept()))
+                        : cause);
               });
     } catch (Throwable e) {
       SharedLease.leaveAll(leases);
@@ -162,8 +168,9 @@ public final class CallLocker {
 
   /** Acquires the lease, and gives up once {@code needed} is cancelled. */
   private CompletionStage<SharedLease> acquireAsync(
-      LockRequest request, List<SharedLease> held, CompletionStage<?> needed) {
-    SharedLease shared = calls.enter(request, !held.isEmpty());
+      LockRequest request, boolean isNested, Transactions transactions, CompletionStage<?> needed) {
+    SharedLease shared = calls.enter(request, isNested);
+    transactions.onAcquisition(shared);
     // The lock may be granted despite a cancellation, so the caller's next call must wait for it.
     needed.exceptionally(
         cancellation -> {
@@ -173,22 +180,35 @@ public final class CallLocker {
     CompletableFuture<?> closed = ReactiveClosing.await(calls, request);
     return CompletableFuture.anyOf(needed.toCompletableFuture(), closed)
         .thenCompose(any -> releaseFailedCall(request))
-        .thenCompose(
-            released -> {
-              CompletableFuture<Lease> acquisition = shared.acquireAsync();
-              needed.handle((any, failure) -> acquisition.cancel(false));
-              return acquisition;
-            })
+        .thenCompose(released -> acquireWhile(needed.toCompletableFuture(), shared))
         .handle(
             (lease, failure) -> {
               if (failure == null) {
                 return shared.granted(lease);
               }
               shared.exit();
-              Throwable cause = withoutWrapper(failure);
-              throw new CompletionException(
-                  cause instanceof LockTimeoutException timeout ? explained(timeout, held) : cause);
+              throw new CompletionException(withoutWrapper(failure));
             });
+  }
+
+  /**
+   * A cancelled acquisition releases a late grant in the background, where the caller's next call
+   * cannot wait for it. So an acquisition without a wait time runs to its end.
+   */
+  private static CompletionStage<Lease> acquireWhile(
+      CompletableFuture<?> needed, SharedLease shared) {
+    CompletableFuture<Lease> acquisition = shared.acquireAsync();
+    if (!shared.request().operation().options().waitTime().isZero()) {
+      var unused = needed.handle((any, failure) -> acquisition.cancel(false));
+      return acquisition;
+    }
+    return acquisition.thenCompose(
+        lease ->
+            needed.isCancelled()
+                ? lease
+                    .releaseAsync()
+                    .thenCompose(any -> CompletableFuture.failedStage(new CancellationException()))
+                : CompletableFuture.completedStage(lease));
   }
 
   private CompletionStage<?> releaseFailedCall(LockRequest repetition) {

@@ -97,6 +97,11 @@ public final class CallRegistry {
     return calls.size();
   }
 
+  /** Returns the number of calls that hold or wait for a lock of the request. */
+  long countCompeting(LockRequest request) {
+    return calls.stream().filter(call -> call.competesWith(request)).count();
+  }
+
   /** Returns the names of the locks that the calls hold or wait for. */
   public List<String> lockNames() {
     return lockNames(calls);

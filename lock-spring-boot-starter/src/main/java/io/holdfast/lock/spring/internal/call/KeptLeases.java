@@ -52,14 +52,14 @@ final class KeptLeases implements TransactionRecord.Part {
     return all;
   }
 
-  private synchronized void add(SharedLease lease) {
+  synchronized void add(SharedLease lease) {
     leases.add(lease);
     for (String name : lease.request().names()) {
       byName.computeIfAbsent(name, any -> new ArrayList<>(1)).add(lease);
     }
   }
 
-  private synchronized void remove(SharedLease lease) {
+  synchronized void remove(SharedLease lease) {
     leases.remove(lease);
     for (String name : lease.request().names()) {
       List<SharedLease> ofName = byName.get(name);

@@ -155,7 +155,10 @@ final class ReactiveCall {
             : CompletableFuture.completedFuture(null);
     ready
         .thenComposeAsync(
-            any -> locker.openAsync(operation, names, outer, transactions, turn.opened),
+            any ->
+                turn.open(
+                    !transactions.kept(names).isEmpty(),
+                    () -> locker.openAsync(operation, names, outer, transactions, turn.opened)),
             ready.toCompletableFuture().isDone()
                 ? Runnable::run
                 : Schedulers.boundedElastic()::schedule)

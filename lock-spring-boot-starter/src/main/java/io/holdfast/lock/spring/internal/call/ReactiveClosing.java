@@ -1,5 +1,6 @@
 package io.holdfast.lock.spring.internal.call;
 
+import io.holdfast.lock.spring.LockKind;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -24,10 +25,18 @@ final class ReactiveClosing {
   /** Returns a future that completes when the call should begin its acquisition. It never fails. */
   static CompletableFuture<?> await(CallRegistry calls, LockRequest request) {
     boolean isNeeded = request.operation().options().waitTime().compareTo(TRANSACTION_WAIT) < 0;
-    return Flux.fromIterable(isNeeded ? calls.closing.keySet() : List.of())
-        .filter(lease -> lease.competesWith(request))
-        .concatMap(lease -> await(calls, lease))
-        .then()
+    List<SharedLease> closing =
+        isNeeded
+            ? calls.closing.keySet().stream().filter(each -> each.competesWith(request)).toList()
+            : List.of();
+    if (closing.isEmpty() || request.operation().kind() != LockKind.PERMIT) {
+      return Flux.fromIterable(closing).concatMap(lease -> await(calls, lease)).then().toFuture();
+    }
+    // The count includes this call. One release is enough for it.
+    boolean needsRelease = calls.countCompeting(request) > request.operation().permits();
+    return Flux.fromIterable(needsRelease ? closing : List.of())
+        .flatMap(lease -> await(calls, lease).thenReturn(lease))
+        .any(lease -> lease.exited().isDone())
         .toFuture();
   }
 

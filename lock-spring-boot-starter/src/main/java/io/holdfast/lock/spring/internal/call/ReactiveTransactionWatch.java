@@ -1,6 +1,7 @@
 package io.holdfast.lock.spring.internal.call;
 
 import io.holdfast.lock.spring.internal.call.ReactiveTransactions.Start;
+import io.holdfast.lock.spring.internal.method.DeclaredTransaction;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
@@ -22,8 +23,24 @@ import reactor.util.context.ContextView;
  */
 final class ReactiveTransactionWatch {
 
+  /**
+   * What the call knows about one record.
+   *
+   * @param mayBeDropped whether the cancellation of the call can cross the reply to its {@code
+   *     BEGIN}. Spring never completes such a transaction. Any other transaction may go on, for
+   *     example behind {@code cache()}
+   */
+  private record Watched(Start start, boolean mayBeDropped) {}
+
   /** Weak, because a long {@code Flux} can run any number of transactions. Guarded by this. */
-  private final Map<ReactiveTransactions, Start> records = new WeakHashMap<>(2);
+  private final Map<ReactiveTransactions, Watched> records = new WeakHashMap<>(2);
+
+  /** Whether the next record is that of the method's {@code @Transactional}. Guarded by this. */
+  private boolean expectsDeclared;
+
+  ReactiveTransactionWatch(DeclaredTransaction declared) {
+    this.expectsDeclared = declared.joins() || declared.suspends();
+  }
 
   /** Returns a context with the same content that reports to the locked calls in it. */
   static Context watch(Context context) {
@@ -32,18 +49,29 @@ final class ReactiveTransactionWatch {
 
   /** Called whenever Spring reads the context, as it does before each begin and commit. */
   private synchronized void add(ReactiveTransactions record) {
-    records.computeIfAbsent(record, any -> record.start());
+    records.computeIfAbsent(record, any -> new Watched(record.start(), expectsDeclared));
+    expectsDeclared = false;
+  }
+
+  /** Called before a cancellation reaches the body. */
+  synchronized void onCancel() {
+    records.replaceAll(
+        (record, watched) -> record.isActive() ? watched : new Watched(watched.start(), true));
   }
 
   /**
    * Returns whether a transaction of the call has begun, and has not completed yet.
    *
-   * @param countsUnused whether a transaction counts that has not executed anything. Spring never
-   *     completes a transaction if the cancellation crosses the reply to its {@code BEGIN}
+   * @param countsUnused whether a transaction counts that Spring may have dropped, and that has not
+   *     executed anything
    */
   synchronized boolean hasOpen(boolean countsUnused) {
     return records.entrySet().stream()
-        .anyMatch(each -> each.getKey().isOpenSince(each.getValue(), countsUnused));
+        .anyMatch(
+            each ->
+                each.getKey()
+                    .isOpenSince(
+                        each.getValue().start(), countsUnused || !each.getValue().mayBeDropped()));
   }
 
   /**
@@ -56,7 +84,8 @@ final class ReactiveTransactionWatch {
    */
   synchronized void onClose(@Nullable SharedLease acquired, Duration limit) {
     records.forEach(
-        (record, start) -> {
+        (record, watched) -> {
+          Start start = watched.start();
           if (!start.isOfCaller()) {
             record.markClosing();
           } else if (acquired != null && record.depth() > start.depth()) {

@@ -4,10 +4,12 @@ import java.time.Duration;
 import java.util.Deque;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedDeque;
 import org.jspecify.annotations.Nullable;
 import org.springframework.transaction.reactive.TransactionContext;
@@ -42,8 +44,17 @@ final class ReactiveTransactions implements Transactions, TransactionSynchroniza
   /** The calls in progress, newest first. */
   private final Deque<ReactiveTurn> calls = new ConcurrentLinkedDeque<>();
 
+  /** The leases of its calls, from the start of their acquisition, whether kept or not. */
+  private final Set<SharedLease> ofCalls = ConcurrentHashMap.newKeySet();
+
+  /** Whether the outermost transaction rolls back, so that its calls are about to be cancelled. */
+  private volatile boolean isRollingBack;
+
   /** Each lease, with the depth of its transaction. Guarded by this, as is the rest. */
   private final Map<SharedLease, Integer> leases = new LinkedHashMap<>();
+
+  /** The same leases, so that the cost of a call does not grow with their number. */
+  private final KeptLeases byName = new KeptLeases();
 
   private int depth;
 
@@ -109,12 +120,23 @@ final class ReactiveTransactions implements Transactions, TransactionSynchroniza
     return turn.enqueue(calls, own, warnOfOverlap);
   }
 
+  /** A coroutine can still make a call after the rollback, until its cancellation reaches it. */
+  @Override
+  public void onAcquisition(SharedLease lease) {
+    ofCalls.add(lease);
+    var unused = lease.exited().thenRun(() -> ofCalls.remove(lease));
+    if (isRollingBack) {
+      lease.markClosing(ReactiveClosing.METHOD_WAIT);
+    }
+  }
+
   /** Does nothing if another thread has just completed the transaction. */
   @Override
   public synchronized void keep(SharedLease lease) {
     if (register()) {
       lease.isKept = lease.join();
       leases.put(lease, depth);
+      byName.add(lease);
     }
   }
 
@@ -123,12 +145,25 @@ final class ReactiveTransactions implements Transactions, TransactionSynchroniza
     return List.copyOf(leases.keySet());
   }
 
+  @Override
+  public synchronized List<SharedLease> kept(List<String> names) {
+    Set<SharedLease> found = new LinkedHashSet<>();
+    byName.copyTo(found, names);
+    return List.copyOf(found);
+  }
+
+  @Override
+  public synchronized boolean keepsAny() {
+    return !leases.isEmpty();
+  }
+
   /** Ends the transaction's use of the lease after the limit, unless it has completed by then. */
   void releaseAfter(Duration limit, SharedLease lease) {
     Mono.delay(limit).filter(any -> remove(lease)).subscribe(any -> lease.leaveAsync());
   }
 
   private synchronized boolean remove(SharedLease lease) {
+    byName.remove(lease);
     return leases.remove(lease) != null;
   }
 
@@ -176,7 +211,11 @@ final class ReactiveTransactions implements Transactions, TransactionSynchroniza
   }
 
   @Override
-  public Mono<Void> beforeCompletion() {
+  public synchronized Mono<Void> beforeCompletion() {
+    isRollingBack = depth == 0 && commitDepth == NONE;
+    if (isRollingBack) {
+      ofCalls.forEach(lease -> lease.markClosing(ReactiveClosing.METHOD_WAIT));
+    }
     return Mono.fromRunnable(this::markClosing);
   }
 
@@ -185,7 +224,7 @@ final class ReactiveTransactions implements Transactions, TransactionSynchroniza
     List<SharedLease> ended;
     synchronized (this) {
       ended = innermostLeases();
-      ended.forEach(leases::remove);
+      ended.forEach(this::remove);
       if (depth == 0) {
         commitDepth = NONE;
         isUsed = false;

@@ -1,5 +1,7 @@
 package io.holdfast.lock.spring.internal.call;
 
+import io.holdfast.lock.LockException;
+import io.holdfast.lock.spring.LockKind;
 import io.holdfast.lock.spring.internal.method.LockOperation;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -11,8 +13,10 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
@@ -20,8 +24,9 @@ import reactor.core.publisher.Mono;
 /**
  * The place of one reactive call among the calls of its transaction. These calls share their
  * leases, so Redis cannot keep them apart. Instead, each call waits for the earlier calls with one
- * of its lock names. If either lock is exclusive, it waits until the earlier call has ended.
- * Otherwise it waits only until the earlier call has acquired the lease that both can share.
+ * of its lock names. It waits until the earlier call has ended. A reader waits only until an
+ * earlier reader has acquired the lease that both can share. A call for a semaphore with n permits
+ * waits for the call that is n places ahead.
  *
  * <p>This wait never refuses a call. So two calls that wait for each other overlap, with a warning:
  *
@@ -38,8 +43,14 @@ import reactor.core.publisher.Mono;
  */
 final class ReactiveTurn {
 
+  /** A failed acquisition of the call {@code of}, which began at the nanoTime {@code since}. */
+  private record Refusal(ReactiveTurn of, long since, LockException cause) {}
+
+  private static final Duration LIMIT = Duration.ofSeconds(30);
   private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
-  private static final int CHECKS = 30;
+
+  /** For a call that the subscriber of the running Flux may have made, as with flatMap. */
+  private static final Duration SHORT_CHECK_INTERVAL = Duration.ofMillis(10);
 
   /** The lease of the call. A cancellation of the call cancels this future. */
   final CompletableFuture<CallLease> opened = new CompletableFuture<>();
@@ -58,11 +69,13 @@ final class ReactiveTurn {
   private final Collection<ReactiveTurn> successors = new ConcurrentLinkedQueue<>();
   private final LockOperation operation;
   private final @Nullable ReactiveTurn outer;
+  private final long createdAt = System.nanoTime();
+  private volatile @Nullable Refusal refusal;
 
-  /** The names for which the call is in the queue. Guarded by the queue, as is the next field. */
-  private Set<String> names = Set.of();
+  /** The names for which the call is in the queue. */
+  private volatile Set<String> names = Set.of();
 
-  /** The earlier calls for which this call does not wait. */
+  /** The earlier calls for which this call does not wait. Guarded by the queue. */
   private final List<ReactiveTurn> skipped = new ArrayList<>();
 
   ReactiveTurn(LockOperation operation, @Nullable ReactiveTurn outer) {
@@ -82,8 +95,9 @@ final class ReactiveTurn {
     synchronized (queue) {
       names = lockNames;
       Set<ReactiveTurn> blocked = blockedCalls();
+      int alongside = operation.kind() == LockKind.PERMIT ? operation.permits() - 1 : 0;
       for (ReactiveTurn other : queue) {
-        if (!Collections.disjoint(names, other.names)) {
+        if (!Collections.disjoint(names, other.names) && alongside-- <= 0) {
           (blocked.contains(other) ? skipped : earlier).add(other);
           if (!blocked.contains(other) && other.waitsForAllThatDelay(this)) {
             break;
@@ -98,9 +112,48 @@ final class ReactiveTurn {
       warnOfOverlap.run();
     }
     return CompletableFuture.allOf(
-        earlier.stream()
-            .map(other -> excludes(other) ? awaitEnd(other, warnOfOverlap) : other.started)
-            .toArray(CompletableFuture[]::new));
+            earlier.stream()
+                .map(other -> excludes(other) ? awaitEnd(other, warnOfOverlap) : other.started)
+                .toArray(CompletableFuture[]::new))
+        .thenRun(() -> earlier.forEach(this::shareRefusalOf));
+  }
+
+  /**
+   * Starts the acquisition, unless an equal one has failed while this call was waiting for it.
+   * Otherwise the wait times of all calls in the queue would add up.
+   *
+   * @param isHeld whether the transaction holds one of the locks, which the call may reuse
+   */
+  CompletionStage<CallLease> open(
+      boolean isHeld, Supplier<CompletionStage<CallLease>> acquisition) {
+    Refusal shared = refusal;
+    if (shared != null && !isHeld) {
+      return CompletableFuture.failedStage(shared.cause());
+    }
+    long since = System.nanoTime();
+    return acquisition
+        .get()
+        .whenComplete(
+            (lease, failure) ->
+                refusal =
+                    failure != null && CallLocker.withoutWrapper(failure) instanceof LockException e
+                        ? new Refusal(this, since, e)
+                        : null);
+  }
+
+  private void shareRefusalOf(ReactiveTurn other) {
+    Refusal found = other.refusal;
+    if (found != null && found.since() - createdAt > 0 && found.of().waitsAsLongAs(this)) {
+      refusal = found;
+    }
+  }
+
+  /** Returns whether this call needs the same locks as the other, and waits at least as long. */
+  private boolean waitsAsLongAs(ReactiveTurn other) {
+    return names.equals(other.names)
+        && operation.kind() == other.operation.kind()
+        && operation.client().equals(other.operation.client())
+        && operation.options().waitTime().compareTo(other.operation.options().waitTime()) >= 0;
   }
 
   /** Returns the calls that cannot end before this call, so that it must not wait for them. */
@@ -120,19 +173,26 @@ final class ReactiveTurn {
 
   /** Spares a later call the rest of the queue. Otherwise n calls would need n * n futures. */
   private boolean waitsForAllThatDelay(ReactiveTurn later) {
-    return skipped.isEmpty()
-        && names.containsAll(later.names)
-        && (operation.isExclusive() || !later.operation.isExclusive());
+    return skipped.isEmpty() && names.containsAll(later.names) && (!isReader() || later.isReader());
   }
 
   private boolean excludes(ReactiveTurn other) {
-    return operation.isExclusive() || other.operation.isExclusive();
+    return !isReader() || !other.isReader();
+  }
+
+  private boolean isReader() {
+    return operation.kind() == LockKind.READ;
   }
 
   private CompletableFuture<?> awaitEnd(ReactiveTurn other, Runnable warnOfOverlap) {
-    boolean isOfSubscriber = other.hasNoDemand() && !other.operation.equals(operation);
+    boolean mayBeOfSubscriber = other.emitted.get() > 0 && !other.operation.equals(operation);
+    Duration interval = mayBeOfSubscriber ? SHORT_CHECK_INTERVAL : CHECK_INTERVAL;
+    Flux<Long> checks =
+        mayBeOfSubscriber && other.hasNoDemand()
+            ? Flux.empty()
+            : Flux.interval(interval).take(LIMIT.dividedBy(interval));
     Mono.fromFuture(other.started, /* suppressCancel= */ true)
-        .thenMany(isOfSubscriber ? Flux.<Long>empty() : Flux.interval(CHECK_INTERVAL).take(CHECKS))
+        .thenMany(checks)
         .takeUntilOther(Mono.fromFuture(other.ended, /* suppressCancel= */ true))
         .any(check -> other.hasNoDemand())
         .filter(any -> other.ended.complete(null))

@@ -45,7 +45,7 @@ final class ReactiveWork {
 
   private static final Duration POLL_INTERVAL = Duration.ofMillis(10);
 
-  /** For this many polls, a transaction that has not executed anything keeps the lease. */
+  /** For this many polls, a transaction that Spring may have dropped keeps the lease. */
   private static final int UNUSED_POLLS = 10;
 
   final ReactiveTurn turn;
@@ -69,7 +69,10 @@ final class ReactiveWork {
   ReactiveWork(ContextView context, LockOperation operation) {
     this.outer = of(context);
     this.turn = new ReactiveTurn(operation, outer == null ? null : outer.turn);
-    this.transactions = ReactiveCall.HAS_TRANSACTIONS ? new ReactiveTransactionWatch() : null;
+    this.transactions =
+        ReactiveCall.HAS_TRANSACTIONS
+            ? new ReactiveTransactionWatch(operation.transaction())
+            : null;
   }
 
   /** Returns the work of the innermost locked call in a context; null if there is none. */
@@ -120,6 +123,9 @@ final class ReactiveWork {
    * another thread is ending the subscription at this moment.
    */
   void onCancel() {
+    if (transactions != null) {
+      transactions.onCancel();
+    }
     var unused = turn.opened.thenAccept(lease -> markClosing(lease, ReactiveClosing.METHOD_WAIT));
   }
 

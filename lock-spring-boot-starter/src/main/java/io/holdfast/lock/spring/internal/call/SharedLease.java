@@ -199,6 +199,10 @@ public final class SharedLease {
 
   /** Notes that the release is near, so that calls should wait for it up to the limit. */
   void markClosing(Duration limit) {
+    boolean mayBeRepeated = failed || request.operation().releaseOnException();
+    if (lease != null && !mayBeRepeated && restOfMinHold().compareTo(limit) > 0) {
+      return; // The lock stays held anyway.
+    }
     calls.closing.merge(this, System.nanoTime() + limit.toNanos(), (a, b) -> a - b > 0 ? a : b);
     var unused = exited.thenRun(() -> calls.closing.remove(this));
   }

@@ -19,6 +19,9 @@ public interface Transactions {
     lease.acquire();
   }
 
+  /** Notes that a reactive call begins to acquire the lease. */
+  default void onAcquisition(SharedLease lease) {}
+
   /**
    * Makes the active transaction a user of the lease until it has been committed or rolled back.
    */

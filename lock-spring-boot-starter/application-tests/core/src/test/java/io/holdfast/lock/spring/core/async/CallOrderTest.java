@@ -3,6 +3,7 @@ package io.holdfast.lock.spring.core.async;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertTimeout;
 
 import io.holdfast.lock.Lease;
 import io.holdfast.lock.LockClient;
@@ -17,7 +18,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.function.UnaryOperator;
+import java.util.function.IntConsumer;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -34,9 +36,11 @@ import org.springframework.context.annotation.Import;
 import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.reactive.TransactionalOperator;
 import org.springframework.transaction.support.DefaultTransactionDefinition;
+import reactor.core.Disposable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Schedulers;
+import reactor.util.context.ContextView;
 
 /** Which calls of one reactive transaction wait for each other, and that they never deadlock. */
 @ExtendWith(OutputCaptureExtension.class)
@@ -75,9 +79,19 @@ class CallOrderTest extends LockFixture {
       return work;
     }
 
-    @DistributedLock(name = "seat", kind = LockKind.PERMIT, permits = 1, waitTime = "0s")
+    @DistributedLock(name = "seat", kind = LockKind.PERMIT, permits = 2, waitTime = "0s")
     public <T> Mono<T> permit(Mono<T> work) {
       return work;
+    }
+
+    @DistributedLock(name = "once", key = "#{#id}", minHold = "10m", waitTime = "0s")
+    public Mono<String> once(int id) {
+      return Mono.just("done");
+    }
+
+    @DistributedLock(name = "order:a", waitTime = "20ms")
+    public Mono<String> waitingBriefly() {
+      return Mono.just("done");
     }
   }
 
@@ -227,6 +241,14 @@ class CallOrderTest extends LockFixture {
   }
 
   @Test
+  void subscriberOfAFlux_withMoreValuesThanFlatMapRequests_doesNotPause() {
+    Mono<Long> calls = work.rows(5).flatMap(row -> lock("a", Mono.just(row)), 2).count();
+
+    // Would exceed the limit if each Flux delayed its subscriber's first call by a second.
+    assertThat(inTransaction(calls.repeat(29).collectList())).containsOnly(5L);
+  }
+
+  @Test
   void fluxesThatAreZipped_overlapWithAWarning(CapturedOutput log) {
     assertThat(inTransaction(Flux.zip(work.rows(1_000), work.rows(1_000)).count()))
         .isEqualTo(1_000);
@@ -252,14 +274,140 @@ class CallOrderTest extends LockFixture {
     await().untilAsserted(() -> assertThat(log).contains(OVERLAP));
   }
 
-  @ParameterizedTest
-  @ValueSource(booleans = {true, false})
-  void callsForASharedLock_shareOneLease_andOverlap(boolean isPermit) {
-    UnaryOperator<Mono<Void>> call = isPermit ? work::permit : work::read;
+  @Test
+  void readers_shareOneLease_andOverlap() {
     Mono<Void> both = meeting();
     Mono<Long> leases = Mono.fromSupplier(context.getBean(ActiveCalls.class)::count);
 
-    assertThat(inTransaction(Mono.when(call.apply(both), call.apply(both)).then(leases))).isOne();
+    assertThat(inTransaction(Mono.when(work.read(both), work.read(both)).then(leases))).isOne();
+  }
+
+  @Test
+  void callsForASemaphore_thatBeginTogether_eachTakeAPermit() {
+    Mono<Void> both = meeting();
+    Mono<Long> leases = Mono.fromSupplier(context.getBean(ActiveCalls.class)::count);
+    Mono<Long> calls = Mono.when(work.permit(both), work.permit(both)).then(leases);
+    // A call that begins after the first grant would reuse that permit.
+    Mono<Long> attempts = transactional(calls).repeat().filter(count -> count == 2).next();
+
+    assertThat(attempts.block(LIMIT)).isEqualTo(2);
+  }
+
+  @Test
+  void callsForASemaphore_stayWithinItsLimit_andAreNotRefused() {
+    inTransaction(Flux.range(0, 12).flatMap(i -> work.permit(noted(""))).then());
+
+    int running = 0;
+    for (String event : events) {
+      running += event.equals("+") ? 1 : -1;
+      assertThat(running).isLessThanOrEqualTo(2);
+    }
+    assertThat(events).hasSize(24);
+  }
+
+  @Test
+  void queuedCalls_forALockThatIsHeldElsewhere_doNotAddUpTheirWaitTimes() {
+    // One after the other, these waits would exceed the limit.
+    Mono<String> call = work.waitingBriefly().onErrorReturn(LockTimeoutException.class, "refused");
+    Flux<String> calls = Flux.range(0, 2_000).flatMap(i -> call, 2_000);
+
+    try (Lease elsewhere = holdElsewhere("order:a")) {
+      Mono<String> later = Mono.fromCompletionStage(elsewhere::releaseAsync).then(work.waiting());
+
+      assertThat(inTransaction(calls.concatWith(later).distinct().collectList()))
+          .containsExactly("refused", "done");
+    }
+  }
+
+  @Test
+  void queuedCall_withALongerWaitTime_isNotRefusedWithTheEarlierCalls() {
+    try (Lease elsewhere = holdElsewhere("order:a")) {
+      Mono<String> refused = work.waitingBriefly().onErrorComplete(LockTimeoutException.class);
+      Mono<String> earlier =
+          Mono.when(refused, refused)
+              .then(Mono.fromCompletionStage(elsewhere::releaseAsync))
+              .then(Mono.empty());
+
+      assertThat(inTransaction(Flux.merge(earlier, work.waiting()).collectList()))
+          .containsExactly("done");
+    }
+  }
+
+  /** Runs the check while the commit of a transaction with these calls is in progress. */
+  private static void duringCommitOf(Mono<?> calls, Runnable check) {
+    CompletableFuture<Void> hasBegun = new CompletableFuture<>();
+    CompletableFuture<Void> end = new CompletableFuture<>();
+    Mono<Void> commit = Mono.fromRunnable(() -> hasBegun.complete(null)).then(Mono.fromFuture(end));
+    CompletableFuture<?> result =
+        TransactionalOperator.create(new MemoryTransactions(Mono.empty(), commit))
+            .transactional(calls)
+            .toFuture();
+    try {
+      assertThat(hasBegun).succeedsWithin(LIMIT);
+      check.run();
+    } finally {
+      end.complete(null);
+    }
+    assertThat(result).succeedsWithin(LIMIT);
+  }
+
+  /** Would exceed the limit if each round waited 5 s for a commit. */
+  private static void assertNoWaitForACommit(IntConsumer round) {
+    assertTimeout(LIMIT, () -> IntStream.range(0, 6).forEach(round));
+  }
+
+  @Test
+  void call_forASemaphoreWithAFreePermit_doesNotWaitForACommit() {
+    Mono<String> call = work.permit(Mono.just("done"));
+
+    assertNoWaitForACommit(round -> duringCommitOf(call, () -> call.block(LIMIT)));
+  }
+
+  @Test
+  void duplicate_withinTheMinimumHoldTime_doesNotWaitForACommit() {
+    assertNoWaitForACommit(
+        id ->
+            duringCommitOf(
+                work.once(id),
+                () ->
+                    assertThatThrownBy(work.once(id)::block)
+                        .isInstanceOf(LockTimeoutException.class)));
+  }
+
+  @Test
+  void call_forASemaphoreWithoutAFreePermit_waitsForAClosingOne() {
+    Mono<String> call = work.permit(Mono.just("done"));
+    CompletableFuture<String> end = new CompletableFuture<>();
+    CompletableFuture<String> running = work.permit(Mono.fromFuture(end)).toFuture();
+    List<CompletableFuture<String>> next = new CopyOnWriteArrayList<>();
+
+    duringCommitOf(call, () -> next.add(call.toFuture()));
+
+    assertThat(next.get(0)).succeedsWithin(LIMIT);
+    end.complete("done");
+    assertThat(running).succeedsWithin(LIMIT);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void transactionThatGoesOnAfterItsCall_keepsTheLock_beforeItsFirstStatement(boolean isCancelled) {
+    CompletableFuture<Void> hasBegun = new CompletableFuture<>();
+    CompletableFuture<Void> end = new CompletableFuture<>();
+    Mono<Void> body = Mono.fromRunnable(() -> hasBegun.complete(null)).then(Mono.fromFuture(end));
+    Mono<Void> uncancellable = transactional(body.then(database.write(1, 1))).cache();
+    Mono<Void> stop = Mono.fromFuture(hasBegun);
+
+    Mono<Void> call =
+        isCancelled
+            ? lock("a", uncancellable).takeUntilOther(stop)
+            : lock("a", uncancellable.takeUntilOther(stop));
+    call.block(LIMIT);
+
+    try {
+      await().during(Duration.ofMillis(500)).atMost(LIMIT).until(() -> !isFree("order:a"));
+    } finally {
+      end.complete(null);
+    }
   }
 
   @Test
@@ -351,6 +499,25 @@ class CallOrderTest extends LockFixture {
 
     assertThatThrownBy(() -> with(TransactionDefinition.PROPAGATION_SUPPORTS, calls).block(LIMIT))
         .isInstanceOf(LockTimeoutException.class);
+  }
+
+  /** A cancellation reaches a coroutine on another thread only after the rollback has begun. */
+  @Test
+  void callThatBeginsAfterTheRollbackOfItsTransaction_doesNotRefuseTheNextCall() {
+    CompletableFuture<ContextView> transaction = new CompletableFuture<>();
+    Mono<Object> body =
+        Mono.deferContextual(
+            current -> {
+              transaction.complete(current);
+              return Mono.never();
+            });
+    transactional(lock("b", body)).takeUntilOther(Mono.fromFuture(transaction)).block(LIMIT);
+
+    Disposable late = lock("a", Mono.never()).contextWrite(transaction.join()).subscribe();
+    CompletableFuture<Integer> next = lock("a", Mono.just(1)).toFuture();
+    late.dispose();
+
+    assertThat(next).succeedsWithin(LIMIT).isEqualTo(1);
   }
 
   @Test

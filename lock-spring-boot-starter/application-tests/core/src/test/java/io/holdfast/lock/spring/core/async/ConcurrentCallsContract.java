@@ -169,9 +169,15 @@ public abstract class ConcurrentCallsContract extends LockFixture {
 
   private final class Steps implements TransactionExecutionListener {
 
+    /**
+     * Only {@code @Transactional} names its transaction. For an operator within a call, the manual
+     * says that a cancellation at this moment keeps the lock.
+     */
     @Override
     public void afterBegin(TransactionExecution transaction, Throwable failure) {
-      step();
+      if (!transaction.getTransactionName().isEmpty()) {
+        step();
+      }
     }
 
     @Override
@@ -365,6 +371,18 @@ public abstract class ConcurrentCallsContract extends LockFixture {
   @EnumSource
   void cancellation_thatCrossesTheReplyToBegin_freesTheLock(Style style) {
     methods(style).single(id, deposit(id)).takeUntilOther(atBegin()).block();
+
+    assertFreeWithinASecond("the cancellation");
+    assertThat(writeCount(id)).isZero();
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void cancellation_thatCrossesTheReplyToBegin_ofAnInnerTransaction_freesTheLock(Style style) {
+    methods(style)
+        .undeclared(id, operator.transactional(deposit(id)))
+        .takeUntilOther(atBegin())
+        .block();
 
     assertFreeWithinASecond("the cancellation");
     assertThat(writeCount(id)).isZero();
