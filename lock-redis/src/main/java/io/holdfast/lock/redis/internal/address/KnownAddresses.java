@@ -69,6 +69,10 @@ final class KnownAddresses {
   @GuardedBy("this")
   private int silences;
 
+  /** The connections that have failed since the last success. */
+  @GuardedBy("this")
+  private long failures;
+
   /** Returns the last answer in the order in which to try it; empty before the first answer. */
   synchronized List<InetSocketAddress> addresses() {
     return addresses;
@@ -167,25 +171,35 @@ final class KnownAddresses {
   synchronized void succeeded(SocketAddress address) {
     addresses = startingWith(address, addresses);
     hasConnected = true;
+    failures = 0;
     outage = null;
   }
 
   synchronized void failed(SocketAddress address, long now) {
     addresses = addresses.stream().sorted(Comparator.comparing(address::equals)).toList();
     hasConnected = false;
+    failures++;
     extendOutage(now);
   }
 
   // ---- for a cluster, which tries one address at a time
 
-  /** Returns how long to wait for a reply before the next address is tried. */
+  /** Returns how long to wait for a TCP connection, which even a slow server accepts at once. */
+  synchronized long tcpPatienceNanos() {
+    return failures < addresses.size() ? SECOND_NANOS : 2 * SECOND_NANOS;
+  }
+
+  /** Returns how long to wait for the first reply before the next address is tried. */
   synchronized long patienceNanos() {
     return patienceNanos;
   }
 
-  /** Doubles the patience when each address has been silent, because all may just be slow. */
+  /**
+   * Doubles the patience when two addresses have been silent, because all may just be slow. A whole
+   * round of many addresses would use up the connect timeout.
+   */
   synchronized void timedOut(SocketAddress address, long waitedNanos) {
-    if (addresses.indexOf(address) == 0 && ++silences >= addresses.size()) {
+    if (addresses.indexOf(address) == 0 && ++silences >= Math.min(2, addresses.size())) {
       silences = 0;
       patienceNanos = Math.max(patienceNanos, 2 * waitedNanos);
     }

@@ -7,6 +7,7 @@ import io.lettuce.core.protocol.RedisHandshakeHandler;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelConfig;
 import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOutboundHandlerAdapter;
 import io.netty.channel.ChannelPromise;
 import java.net.SocketAddress;
@@ -21,16 +22,15 @@ import java.util.concurrent.TimeUnit;
  * the lookup and for the credentials, which says nothing about the server.
  *
  * <p>If Lettuce has chosen the address, this handler also reports the result to the host name. The
- * limits are then short if the name has another address. Runs on the connection's I/O thread.
+ * limits are then short if the name has another address, until the server begins to reply. Runs on
+ * the connection's I/O thread.
  */
 public final class NewConnection extends ChannelOutboundHandlerAdapter {
-
-  /** Even a slow server accepts a TCP connection sooner. */
-  private static final long TCP_PATIENCE_NANOS = Duration.ofSeconds(2).toNanos();
 
   private final CompletableFuture<Void> handshake;
   private final HostNames allNames;
   private final RunningTime time;
+  private final long connectTimeoutNanos;
   private long limitNanos;
   private List<KnownAddresses> names = List.of();
 
@@ -39,7 +39,8 @@ public final class NewConnection extends ChannelOutboundHandlerAdapter {
     this.handshake = handshake;
     this.allNames = names;
     this.time = time;
-    this.limitNanos = limit.toNanos();
+    this.connectTimeoutNanos = limit.toNanos();
+    this.limitNanos = connectTimeoutNanos;
   }
 
   /**
@@ -52,9 +53,8 @@ public final class NewConnection extends ChannelOutboundHandlerAdapter {
     ChannelHandlerContext lettuce = connection.pipeline().context(RedisHandshakeHandler.class);
     CompletableFuture<Void> handshake =
         ((RedisHandshakeHandler) lettuce.handler()).channelInitialized().toCompletableFuture();
-    connection
-        .pipeline()
-        .addBefore(lettuce.name(), null, new NewConnection(handshake, names, time, connectTimeout));
+    NewConnection limits = new NewConnection(handshake, names, time, connectTimeout);
+    connection.pipeline().addBefore(lettuce.name(), null, limits).addFirst(limits.new FirstReply());
   }
 
   @Override
@@ -68,7 +68,7 @@ public final class NewConnection extends ChannelOutboundHandlerAdapter {
     for (KnownAddresses name : names) {
       if (name.addresses().size() > 1) {
         limitNanos = Math.min(limitNanos, name.patienceNanos());
-        tcpNanos = Math.min(tcpNanos, TCP_PATIENCE_NANOS);
+        tcpNanos = Math.min(tcpNanos, name.tcpPatienceNanos());
       }
       var unusedSuccess = handshake.thenRun(() -> name.succeeded(address));
       var unused = context.channel().closeFuture().addListener(closed -> onClosed(name, address));
@@ -90,21 +90,44 @@ public final class NewConnection extends ChannelOutboundHandlerAdapter {
   @Override
   public void write(ChannelHandlerContext context, Object request, ChannelPromise written) {
     long sentAt = time.runningNanos();
-    TimeSource.Cancellable timer =
-        time.schedule(
-            Duration.ofNanos(limitNanos), () -> context.executor().execute(() -> timeOut(context)));
-    var unused = handshake.whenComplete((done, failure) -> timer.cancel());
-    unused =
+    awaitHandshake(context, 0);
+    var unused =
         handshake.thenRun(() -> names.forEach(name -> name.replied(time.runningNanos() - sentAt)));
     var unusedWrite = context.write(request, written);
     context.pipeline().remove(this);
   }
 
-  private void timeOut(ChannelHandlerContext context) {
-    if (!handshake.isDone()) {
-      names.forEach(name -> name.timedOut(context.channel().remoteAddress(), limitNanos));
-      context.fireExceptionCaught(
-          new RedisCommandTimeoutException("Connection initialization timed out"));
+  private void awaitHandshake(ChannelHandlerContext context, long waitedNanos) {
+    long untilNanos = limitNanos;
+    TimeSource.Cancellable timer =
+        time.schedule(
+            Duration.ofNanos(untilNanos - waitedNanos),
+            () -> context.executor().execute(() -> timeOut(context, untilNanos)));
+    var unused = handshake.whenComplete((done, failure) -> timer.cancel());
+  }
+
+  private void timeOut(ChannelHandlerContext context, long waitedNanos) {
+    if (handshake.isDone()) {
+      return;
+    }
+    if (waitedNanos < limitNanos) {
+      awaitHandshake(context, waitedNanos);
+      return;
+    }
+    names.forEach(name -> name.timedOut(context.channel().remoteAddress(), waitedNanos));
+    // Before the close, which TLS would report as a failure of its own handshake.
+    handshake.completeExceptionally(
+        new RedisCommandTimeoutException("Connection initialization timed out"));
+    var unused = context.close();
+  }
+
+  /** Ends the short limit at the first byte from the server, which may belong to TLS. */
+  private final class FirstReply extends ChannelInboundHandlerAdapter {
+    @Override
+    public void channelRead(ChannelHandlerContext context, Object reply) {
+      limitNanos = connectTimeoutNanos;
+      context.pipeline().remove(this);
+      context.fireChannelRead(reply);
     }
   }
 }

@@ -25,8 +25,10 @@ import io.netty.resolver.AddressResolverGroup;
 import io.netty.resolver.InetNameResolver;
 import io.netty.util.concurrent.EventExecutor;
 import io.netty.util.concurrent.Promise;
+import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.ServerSocket;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -106,8 +108,13 @@ class CopiedClientIT extends ServerFixture {
     nameServer.complete(null);
     RawRedis.at(server.port()).createUser("app", "pw");
     CompletableFuture<Void> tokenService = new CompletableFuture<>();
+    RedisCredentials token = RedisCredentials.just("app", "pw");
+    // Delays only the handshake. Lettuce also asks before it connects, when no timeout runs.
     uri.setCredentialsProvider(
-        () -> Mono.fromFuture(tokenService.thenApply(up -> RedisCredentials.just("app", "pw"))));
+        () ->
+            ioThreads.stream().anyMatch(EventExecutor::inEventLoop)
+                ? Mono.fromFuture(tokenService.thenApply(up -> token))
+                : Mono.just(token));
 
     assertConnectsAfterADelayOf(tokenService);
   }
@@ -128,6 +135,16 @@ class CopiedClientIT extends ServerFixture {
     uri.setTimeout(Duration.ofHours(1));
     server.stop();
     closed(server::resume);
+
+    assertThatThrownBy(builder().connectTimeout(Duration.ofMillis(200))::connect)
+        .hasMessageContaining("did not reply in time");
+  }
+
+  @Test
+  void connect_toASilentServerWithTls_doesNotBlameTheCertificates() throws IOException {
+    nameServer.complete(null);
+    uri.setPort(closed(new ServerSocket(0, 50, InetAddress.getLoopbackAddress())).getLocalPort());
+    uri.setSsl(true);
 
     assertThatThrownBy(builder().connectTimeout(Duration.ofMillis(200))::connect)
         .hasMessageContaining("did not reply in time");
