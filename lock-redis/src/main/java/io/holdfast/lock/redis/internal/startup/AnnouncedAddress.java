@@ -1,5 +1,8 @@
 package io.holdfast.lock.redis.internal.startup;
 
+import io.holdfast.lock.redis.internal.address.HostName;
+import io.holdfast.lock.redis.internal.address.JvmResolver;
+import io.holdfast.lock.redis.internal.address.PinningClient;
 import io.holdfast.lock.redis.internal.connection.Closing;
 import io.holdfast.lock.redis.internal.connection.Failures;
 import io.holdfast.lock.redis.internal.connection.RedisAddress;
@@ -14,10 +17,13 @@ import io.lettuce.core.RedisURI;
 import io.lettuce.core.cluster.models.partitions.ClusterPartitionParser;
 import io.lettuce.core.cluster.models.partitions.RedisClusterNode;
 import io.lettuce.core.codec.StringCodec;
+import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeoutException;
@@ -47,24 +53,46 @@ final class AnnouncedAddress {
     if (RedisAddress.describe(announced).equals(RedisAddress.describe(uri))) {
       return;
     }
-    CompletionStage<Void> reached =
-        client
-            .connectAsync(StringCodec.UTF8, announced)
-            .toCompletableFuture()
-            .thenCompose(Closing::start);
+    Duration timeout = Collections.max(List.of(SHORTEST_TIMEOUT, requestTimeout.multipliedBy(2)));
     try {
+      // In a stage, because the application's mapping of addresses may throw an exception.
       BlockingWait.join(
-          Timeouts.copy(
-              reached,
-              RunningTimer.runningTime(client.getResources().timer()),
-              Collections.max(List.of(SHORTEST_TIMEOUT, requestTimeout.multipliedBy(2))),
-              late -> late.completeExceptionally(new TimeoutException())));
+          CompletableFuture.completedStage(announced)
+              .thenCompose(there -> reach(client, there, timeout)));
     } catch (CompletionException e) {
       BackendException failure = Failures.at(RedisAddress.describe(announced), e);
       if (failure.isRetryable()) {
         throw failure;
       }
     }
+  }
+
+  /**
+   * Tries all addresses of a host name, and does not count the time of its lookup. Where that is
+   * not possible, the cluster client has to try the name.
+   */
+  private static CompletionStage<Void> reach(RedisClient client, RedisURI uri, Duration timeout) {
+    Optional<HostName> name = HostName.of(client, uri);
+    if (name.isPresent()) {
+      return name.get()
+          .connect(address -> PinningClient.pinned(address, () -> connect(client, uri, timeout)));
+    }
+    return client.getResources().socketAddressResolver().resolve(uri)
+                instanceof InetSocketAddress mapped
+            && !JvmResolver.isFixed(mapped.getHostString())
+        ? CompletableFuture.completedStage(null)
+        : connect(client, uri, timeout);
+  }
+
+  private static CompletionStage<Void> connect(RedisClient client, RedisURI uri, Duration timeout) {
+    return Timeouts.copy(
+        client
+            .connectAsync(StringCodec.UTF8, uri)
+            .toCompletableFuture()
+            .thenCompose(Closing::start),
+        RunningTimer.runningTime(client.getResources().timer()),
+        timeout,
+        late -> late.completeExceptionally(new TimeoutException()));
   }
 
   /** Returns the given URI for a replica, and for a master that does not know its address. */

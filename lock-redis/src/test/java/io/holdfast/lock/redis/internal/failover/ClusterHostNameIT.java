@@ -6,10 +6,12 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import ch.qos.logback.classic.Level;
 import io.holdfast.lock.Lease;
 import io.holdfast.lock.LockClient;
 import io.holdfast.lock.ReleaseResult;
 import io.holdfast.lock.redis.RedisLocks;
+import io.holdfast.lock.redis.testing.LogWarnings;
 import io.holdfast.lock.redis.testing.RawRedis;
 import io.holdfast.lock.redis.testing.RedisContract;
 import io.holdfast.lock.redis.testing.TestServer;
@@ -19,6 +21,7 @@ import io.holdfast.server.embedded.TlsCertificate;
 import io.holdfast.server.faults.LinkFault;
 import io.holdfast.server.testing.FreePort;
 import io.holdfast.server.testing.MovingHost;
+import io.lettuce.core.RedisClient;
 import io.lettuce.core.SslOptions;
 import io.lettuce.core.cluster.ClusterClientOptions;
 import io.lettuce.core.cluster.RedisClusterClient;
@@ -84,6 +87,11 @@ class ClusterHostNameIT {
       inTime().until(() -> canAcquire(client));
     }
 
+    @Test
+    void plainClient_whenTheAnnouncedAddressIsMappedToTheName_connectsToTheCluster() {
+      assertPlainClientUsesTheSecondAddressForTheCluster();
+    }
+
     private InMemoryRedis startWithTls(TlsCertificate own) {
       InMemoryRedis node =
           closed(InMemoryRedis.builder().config("cluster-enabled", "yes").tls(own).start());
@@ -108,6 +116,14 @@ class ClusterHostNameIT {
     @Override
     public TestServer start(String... config) {
       return TestServer.real(config);
+    }
+
+    @Test
+    void plainClient_whenTheMasterAnnouncesAName_connectsToTheCluster() {
+      command("CONFIG", "SET", "cluster-announce-ip", "127.0.0.1");
+      command("CONFIG", "SET", "cluster-announce-hostname", "node.test"); // Since Redis 7.
+
+      assertPlainClientUsesTheSecondAddressForTheCluster();
     }
   }
 
@@ -223,6 +239,17 @@ class ClusterHostNameIT {
       host.pointAt(first.port(), second.port());
 
       assertThat(acquire(connectByName(), NAME).isHeld()).isTrue();
+    }
+
+    /** Only a cluster client follows a second shard, or a failover to another name. */
+    final void assertPlainClientUsesTheSecondAddressForTheCluster() {
+      host.pointAt(FreePort.next(), server.port());
+      RedisClient plain = closed(RedisClient.create(resources, "redis://" + MovingHost.NAME));
+      LogWarnings log = closed(new LogWarnings("io.holdfast.lock.redis", Level.INFO));
+
+      connect(RedisContract.patient().client(plain));
+
+      assertThat(log.soFar()).noneMatch(line -> line.contains("the address that it announces"));
     }
 
     @Test
