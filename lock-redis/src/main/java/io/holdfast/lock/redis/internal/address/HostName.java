@@ -89,9 +89,12 @@ public final class HostName {
     return due.thenCompose(over -> known.lookUpSoon(time.nanoTime(), resolver));
   }
 
-  /** Returns the addresses of a recent lookup, or the previous ones if DNS fails or is slow. */
+  /** Returns the addresses of a cluster node, or the previous ones if DNS fails or is slow. */
   CompletionStage<List<InetSocketAddress>> addresses() {
-    return choose(CompletableFuture::completedStage, CompletableFuture::completedStage);
+    return choose(
+        known.lookUpNode(time.nanoTime(), resolver),
+        CompletableFuture::completedStage,
+        CompletableFuture::completedStage);
   }
 
   /** Tries the addresses of a recent lookup until one succeeds, as {@link AddressRace} does. */
@@ -109,14 +112,15 @@ public final class HostName {
       Function<InetSocketAddress, CompletionStage<T>> connect,
       Function<InetSocketAddress, CompletionStage<T>> withoutDns) {
     return choose(
+        lookUp(),
         all -> AddressRace.run(all, reporting(connect), time),
         all -> AddressRace.run(all, reporting(withoutDns), time));
   }
 
   private <T> CompletionStage<T> choose(
+      CompletionStage<List<InetSocketAddress>> answer,
       Function<List<InetSocketAddress>, CompletionStage<T>> withAnswer,
       Function<List<InetSocketAddress>, CompletionStage<T>> withPrevious) {
-    CompletionStage<List<InetSocketAddress>> answer = lookUp();
     if (known.addresses().isEmpty()) {
       return answer.thenCompose(withAnswer);
     }

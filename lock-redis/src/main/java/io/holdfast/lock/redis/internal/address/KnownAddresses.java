@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * <pre>
  * state                                           period
  * the start of an outage, when the name may move  1 s
- * the last connection and lookup have succeeded   10 s
+ * the last connection and lookup have succeeded   10 s; in a cluster 1 s
  * otherwise                                       3 s, as in the checks of an idle client
  * </pre>
  *
@@ -82,6 +82,16 @@ final class KnownAddresses {
   CompletionStage<List<InetSocketAddress>> lookUp(
       long now, Supplier<CompletionStage<List<InetSocketAddress>>> resolver) {
     return lookUp(now, resolver, periodNanos(now));
+  }
+
+  /**
+   * Does the same for a node of a cluster. Lettuce does not report the loss of a connection, and
+   * would wait for the whole connect timeout at an address that the node has left.
+   */
+  CompletionStage<List<InetSocketAddress>> lookUpNode(
+      long now, Supplier<CompletionStage<List<InetSocketAddress>>> resolver) {
+    long periodNanos = periodNanos(now);
+    return lookUp(now, resolver, periodNanos == WORKING_NANOS ? SECOND_NANOS : periodNanos);
   }
 
   /** Does the same with a period of one second, which is the shortest. */

@@ -39,6 +39,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -85,6 +86,9 @@ final class Sentinel implements Reconnector.Owner<Sentinel.Events> {
 
   /** The ID of the Sentinel to which the host name has last led. */
   private volatile @Nullable String lastId;
+
+  /** The address of the host name that has the subscription, until the next attempt. */
+  private final AtomicReference<@Nullable InetSocketAddress> subscribedAt = new AtomicReference<>();
 
   /**
    * Creates an object that has not connected yet.
@@ -312,7 +316,8 @@ final class Sentinel implements Reconnector.Owner<Sentinel.Events> {
   // ---- events
 
   /** A connection that is subscribed to the events. */
-  record Events(StatefulRedisPubSubConnection<String, String> connection)
+  record Events(
+      StatefulRedisPubSubConnection<String, String> connection, @Nullable InetSocketAddress address)
       implements Reconnector.Connection {
 
     @Override
@@ -332,6 +337,10 @@ final class Sentinel implements Reconnector.Owner<Sentinel.Events> {
     if (name.isEmpty()) {
       return attempt.open(() -> open(null));
     }
+    InetSocketAddress lost = subscribedAt.getAndSet(null);
+    if (lost != null) {
+      name.get().failed(lost); // The Sentinel may restart with another address.
+    }
     return name.get().connect(address -> attempt.open(() -> open(address)));
   }
 
@@ -340,7 +349,7 @@ final class Sentinel implements Reconnector.Owner<Sentinel.Events> {
         PinningClient.pinned(address, () -> client.connectPubSubAsync(StringCodec.UTF8, uri));
     return connecting.thenCompose(
         connection -> {
-          Events opened = new Events(connection);
+          Events opened = new Events(connection, address);
           connection.addListener(
               new RedisPubSubAdapter<String, String>() {
                 @Override
@@ -371,6 +380,7 @@ final class Sentinel implements Reconnector.Owner<Sentinel.Events> {
 
   @Override
   public void opened(Events opened) {
+    subscribedAt.set(opened.address());
     onEvent.run();
     if (!opened.connection().isOpen()) { // Closed before the reconnector used it.
       onLost(opened);

@@ -98,6 +98,21 @@ class HostNameTest {
   }
 
   @Test
+  void nameOfAClusterNode_isLookedUpEachSecond_exceptInALongOutage() {
+    name.connect(CompletableFuture::completedStage);
+    time.advance(Duration.ofSeconds(3));
+    assertThat(lookupsIn(6, name::addresses)).isEqualTo(6);
+
+    lookupsIn(6, this::failAndLookUp);
+    Runnable reconnect =
+        () -> {
+          name.failed(FIRST);
+          var unused = name.addresses();
+        };
+    assertThat(lookupsIn(60, reconnect)).isEqualTo(20);
+  }
+
+  @Test
   void nameThatWorks_whileDnsFails_isLookedUpEveryThreeSeconds() {
     name.connect(CompletableFuture::completedStage);
     time.advance(Duration.ofSeconds(27));

@@ -2,6 +2,7 @@ package io.holdfast.lock.redis.internal.failover;
 
 import static io.holdfast.lock.redis.testing.ReplicatedServers.inTime;
 import static java.util.concurrent.TimeUnit.MINUTES;
+import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.lock.LockClient;
@@ -11,6 +12,7 @@ import io.holdfast.lock.redis.internal.address.PinningClient;
 import io.holdfast.lock.redis.testing.MovingMasterFixture;
 import io.holdfast.lock.redis.testing.RawRedis;
 import io.holdfast.server.embedded.FaultyRedis;
+import io.holdfast.server.faults.LinkFault;
 import io.holdfast.server.testing.FreePort;
 import io.holdfast.server.testing.MovingHost;
 import io.holdfast.server.testing.RealRedis;
@@ -19,6 +21,7 @@ import io.lettuce.core.RedisURI;
 import java.net.UnknownHostException;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -55,6 +58,27 @@ class SentinelNamesIT extends MovingMasterFixture {
 
     assertThat(canAcquire(client)).isTrue();
     inTime().until(() -> at(sentinel, "CLIENT LIST").contains("psub=1"));
+  }
+
+  @Test
+  void sentinelThatHasLostTheSubscription_isLookedUpAgain() {
+    FaultyRedis old = closed(FaultyRedis.inFrontOf("127.0.0.1", sentinel().port()));
+    RealRedis restarted = sentinel();
+    MovingHost host = closed(new MovingHost(old.port()));
+    RedisURI uri = RedisURI.create("redis://" + MovingHost.NAME);
+    RedisClient client = closed(new PinningClient(host.resources(), uri, new HostNames()));
+    Semaphore subscribed = new Semaphore(0);
+    Sentinel named = new Sentinel(client, uri, null, "main", subscribed::release);
+    closed(named::close);
+    named.start();
+    subscribed.acquireUninterruptibly();
+
+    host.pointAt(restarted.port());
+    long movedAt = System.nanoTime();
+    inTime().until(() -> System.nanoTime() - movedAt > SECONDS.toNanos(1)); // The shortest period.
+    old.inject(new LinkFault.Reset());
+
+    inTime().until(() -> at(restarted, "CLIENT LIST").contains("psub=1"));
   }
 
   @ParameterizedTest(name = "lookups hang: {0}")
