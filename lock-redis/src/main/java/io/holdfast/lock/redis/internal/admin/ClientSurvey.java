@@ -1,5 +1,6 @@
 package io.holdfast.lock.redis.internal.admin;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.holdfast.lock.LockType;
 import io.holdfast.lock.redis.internal.script.RedisKeys;
 import io.holdfast.lock.redis.internal.script.ScriptExecutor;
@@ -158,11 +159,19 @@ final class ClientSurvey {
     /** By node of a cluster, where PUBLISH counts only the subscribers of one. */
     private final List<CompletableFuture<Long>> subscribers;
 
-    // Guarded by this.
+    @GuardedBy("this")
     private final Map<String, Client> byInbox = new HashMap<>();
+
+    @GuardedBy("this")
     private int receivers = -1;
+
+    @GuardedBy("this")
     private int elsewhere;
+
+    @GuardedBy("this")
     private long timeoutNanos;
+
+    @GuardedBy("this")
     private Cancellable timeout = () -> {};
 
     Pending(long number, String prefix, Predicate<LockPage> onPage) {
@@ -172,6 +181,7 @@ final class ClientSurvey {
       this.subscribers = redis.subscribersByNode(allClients);
     }
 
+    @SuppressWarnings("GuardedBy") // update runs the change under the monitor.
     void start() {
       ask(allClients, "", "")
           .whenComplete(
@@ -200,6 +210,7 @@ final class ClientSurvey {
           Long.toString(MAX_DURATION.toMillis()));
     }
 
+    @SuppressWarnings("GuardedBy") // update runs the change under the monitor.
     void onPage(LockPage page) {
       if (result.isDone()) {
         return;
@@ -212,6 +223,7 @@ final class ClientSurvey {
       }
     }
 
+    @SuppressWarnings("GuardedBy") // update runs the change under the monitor.
     void onMarkerMissing() {
       if (elapsedNanos() < MAX_DURATION.toNanos()) {
         update(() -> elsewhere++);

@@ -1,5 +1,6 @@
 package io.holdfast.lock.redis.internal.failover;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.holdfast.lock.redis.internal.failover.SentinelRoute.MasterAddress;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,8 +22,10 @@ final class KnownMaster {
     UNCLEAR
   }
 
-  // Both guarded by this.
+  @GuardedBy("this")
   private @Nullable MasterAddress latest;
+
+  @GuardedBy("this")
   private final List<MasterAddress> spellings = new ArrayList<>();
 
   synchronized @Nullable MasterAddress latest() {

@@ -1,5 +1,6 @@
 package io.holdfast.lock.redis.internal.failover;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.holdfast.lock.redis.internal.connection.Closing;
 import io.holdfast.lock.redis.internal.connection.RedisAddress;
 import io.lettuce.core.RedisClient;
@@ -38,16 +39,27 @@ final class SentinelGroup implements SentinelRoute.Sentinels {
   private final List<Sentinel> configured;
   private volatile Runnable onEvent = () -> {};
 
-  // All guarded by this. No Sentinel is started or closed while holding the lock.
+  // No Sentinel is started or closed while holding the monitor.
+  @GuardedBy("this")
   private final Map<Sentinel.Peer, Sentinel> discovered = new HashMap<>();
 
   /** The Sentinels that answered their last query, with the peers that each has reported. */
+  @GuardedBy("this")
   private final Map<Sentinel, Set<Sentinel.Peer>> answering = new HashMap<>();
 
+  @GuardedBy("this")
   private final Set<Sentinel> failing = new HashSet<>();
+
+  @GuardedBy("this")
   private Set<Sentinel.Peer> peers = Set.of();
+
+  @GuardedBy("this")
   private Source source = Source.CONFIGURED;
+
+  @GuardedBy("this")
   private boolean hasAnswered;
+
+  @GuardedBy("this")
   private boolean closed;
 
   /** Creates a group that has not connected yet. */
@@ -114,6 +126,7 @@ final class SentinelGroup implements SentinelRoute.Sentinels {
     }
   }
 
+  @GuardedBy("this")
   private void record(Sentinel sentinel, Sentinel.@Nullable Reply reply) {
     if (reply == null) {
       answering.remove(sentinel);
@@ -126,6 +139,8 @@ final class SentinelGroup implements SentinelRoute.Sentinels {
     peers = answering.values().stream().flatMap(Set::stream).collect(Collectors.toSet());
   }
 
+  @SuppressWarnings("GuardedBy") // The lambdas run at once, under the monitor.
+  @GuardedBy("this")
   private void updateDiscovered() {
     if (failing.containsAll(configured)) {
       peers.forEach(peer -> discovered.computeIfAbsent(peer, this::sentinelAt));
@@ -148,6 +163,7 @@ final class SentinelGroup implements SentinelRoute.Sentinels {
     return new Sentinel(client, there, peer.id(), uri.getSentinelMasterId(), onEvent);
   }
 
+  @GuardedBy("this")
   private Source currentSource() {
     if (!hasAnswered || !failing.containsAll(configured)) { // connect() reports its own failure.
       return Source.CONFIGURED;

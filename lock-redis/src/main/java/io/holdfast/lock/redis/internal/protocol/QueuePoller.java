@@ -1,5 +1,6 @@
 package io.holdfast.lock.redis.internal.protocol;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.holdfast.lock.redis.internal.script.RedisKeys;
 import io.holdfast.lock.redis.internal.script.ScriptArguments;
 import io.holdfast.lock.redis.internal.script.ScriptExecutor;
@@ -42,7 +43,8 @@ final class QueuePoller {
   private final TimeSource time;
   private final Predicate<String> isWaiting;
 
-  /** By the key of the lock. Guarded by this map, as are the fields of each queue. */
+  /** By the key of the lock. The monitor of this map also guards the fields of each queue. */
+  @GuardedBy("itself")
   private final Map<String, Queue> queues = new HashMap<>();
 
   /**

@@ -1,5 +1,6 @@
 package io.holdfast.lock.redis.internal.startup;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.holdfast.lock.ForcedRelease;
 import io.holdfast.lock.Leader;
 import io.holdfast.lock.LockContention;
@@ -58,7 +59,8 @@ final class ConnectingBackend implements LockBackend, SynchronizerBackend {
   private final boolean isRetaining;
   private final CompletableFuture<LockBackend> connected = new CompletableFuture<>();
   private volatile Throwable lastFailure;
-  // Guarded by this.
+
+  @GuardedBy("this")
   private @Nullable LeaseListener leaseListener;
 
   /**

@@ -1,5 +1,6 @@
 package io.holdfast.lock.redis.internal.startup;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.netty.channel.AbstractEventLoopGroup;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
@@ -28,8 +29,11 @@ final class ReplaceableEventLoops extends AbstractEventLoopGroup {
 
   private final Supplier<EventLoopGroup> factory;
 
-  // Guarded by this. The last one gets new connections; the others may still serve old ones.
+  /** The last group gets new connections; the others may still serve old connections. */
+  @GuardedBy("this")
   private final List<EventLoopGroup> groups = new ArrayList<>();
+
+  @GuardedBy("this")
   private boolean isEnding;
 
   ReplaceableEventLoops(Supplier<EventLoopGroup> factory) {

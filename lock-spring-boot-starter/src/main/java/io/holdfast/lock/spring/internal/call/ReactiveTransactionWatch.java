@@ -1,5 +1,6 @@
 package io.holdfast.lock.spring.internal.call;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.holdfast.lock.spring.internal.call.ReactiveTransactions.Start;
 import io.holdfast.lock.spring.internal.method.DeclaredTransaction;
 import java.time.Duration;
@@ -32,10 +33,12 @@ final class ReactiveTransactionWatch {
    */
   private record Watched(Start start, boolean mayBeDropped) {}
 
-  /** Weak, because a long {@code Flux} can run any number of transactions. Guarded by this. */
+  /** Weak, because a long {@code Flux} can run any number of transactions. */
+  @GuardedBy("this")
   private final Map<ReactiveTransactions, Watched> records = new WeakHashMap<>(2);
 
-  /** Whether the next record is that of the method's {@code @Transactional}. Guarded by this. */
+  /** Whether the next record is that of the method's {@code @Transactional}. */
+  @GuardedBy("this")
   private boolean expectsDeclared;
 
   ReactiveTransactionWatch(DeclaredTransaction declared) {

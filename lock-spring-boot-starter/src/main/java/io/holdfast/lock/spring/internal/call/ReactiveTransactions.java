@@ -1,5 +1,6 @@
 package io.holdfast.lock.spring.internal.call;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.time.Duration;
 import java.util.Deque;
 import java.util.HashSet;
@@ -50,18 +51,23 @@ final class ReactiveTransactions implements Transactions, TransactionSynchroniza
   /** Whether the outermost transaction rolls back, so that its calls are about to be cancelled. */
   private volatile boolean isRollingBack;
 
-  /** Each lease, with the depth of its transaction. Guarded by this, as is the rest. */
+  /** Each lease, with the depth of its transaction. */
+  @GuardedBy("this")
   private final Map<SharedLease, Integer> leases = new LinkedHashMap<>();
 
   /** The same leases, so that the cost of a call does not grow with their number. */
+  @GuardedBy("this")
   private final KeptLeases byName = new KeptLeases();
 
+  @GuardedBy("this")
   private int depth;
 
   /** The depth of the outermost transaction whose commit has begun. */
+  @GuardedBy("this")
   private int commitDepth = NONE;
 
   /** Whether the context has been read since the transaction began, as each statement does. */
+  @GuardedBy("this")
   private boolean isUsed;
 
   private ReactiveTransactions(TransactionContext context) {
@@ -236,6 +242,7 @@ final class ReactiveTransactions implements Transactions, TransactionSynchroniza
     return Mono.fromCompletionStage(SharedLease.leaveAll(ended)).then();
   }
 
+  @SuppressWarnings("GuardedBy") // The lambda runs at once, under the monitor.
   private synchronized List<SharedLease> innermostLeases() {
     return leases.keySet().stream().filter(each -> leases.getOrDefault(each, 0) >= depth).toList();
   }

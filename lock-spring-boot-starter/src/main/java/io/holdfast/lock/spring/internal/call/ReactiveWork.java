@@ -1,5 +1,6 @@
 package io.holdfast.lock.spring.internal.call;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.holdfast.lock.spring.internal.method.LockOperation;
 import java.time.Duration;
 import java.util.HashMap;
@@ -58,11 +59,16 @@ final class ReactiveWork {
 
   private final CompletableFuture<@Nullable Void> tasksEnded = new CompletableFuture<>();
 
-  /** The tasks, each with the test whether it keeps the lease. Guarded by this, as is the rest. */
+  /** The tasks, each with the test whether it keeps the lease. */
+  @GuardedBy("this")
   private final Map<Object, BooleanSupplier> tasks = new HashMap<>();
 
+  @GuardedBy("this")
   private boolean hasBodyEnded;
+
+  @GuardedBy("this")
   private boolean isClosing;
+
   private volatile boolean acceptsTasks = true;
 
   /** Creates the work of a subscription that has this context. */
@@ -150,7 +156,9 @@ final class ReactiveWork {
     }
     synchronized (this) {
       isClosing = true;
-      tasks.keySet().removeIf(task -> hasBodyEnded);
+      if (hasBodyEnded) {
+        tasks.clear();
+      }
     }
     // This thread has left the body for an operator of the subscriber, such as take().
     end(Thread.currentThread());
