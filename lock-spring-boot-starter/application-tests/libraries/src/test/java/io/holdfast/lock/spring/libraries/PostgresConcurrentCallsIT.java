@@ -95,16 +95,23 @@ class PostgresConcurrentCallsIT extends ConcurrentCallsContract {
   @Override
   protected Mono<Integer> read(int account) {
     return database
-        .sql("SELECT balance FROM account WHERE id = " + account)
-        .mapValue(Integer.class)
+        .sql(
+            "SELECT balance, set_config('test.read', 'yes', true) FROM account WHERE id = "
+                + account)
+        .map(row -> row.get(0, Integer.class))
         .one();
   }
 
+  /**
+   * Writes only in a transaction that has read. Spring rolls a cancelled transaction back before
+   * the cancellation has reached all coroutines. A statement that follows the rollback would commit
+   * by itself, with a balance that includes deposits which were rolled back.
+   */
   @Override
   protected Mono<Void> write(int account, int balance) {
     return database
         .sql(
-            "UPDATE account SET balance = %s, writes = writes + 1 WHERE id = %s"
+            "UPDATE account SET balance = %s, writes = writes + 1 WHERE id = %s AND current_setting('test.read', true) = 'yes'"
                 .formatted(balance, account))
         .then();
   }
