@@ -109,8 +109,6 @@ final class LockCode {
       try (Lease lease = gpus.permits(3).acquire()) { // three permits, or none
         train(model);
       }
-      Optional<Lease> one =
-          gpus.permit().tryAcquire(); // empty if none is free, or others are waiting
       gpus.changeCapacity(12); // permanently, for all clients
     }
   }
@@ -139,5 +137,6 @@ final class LockCode {
     Optional<Leader> leader = election.leader(); // owner name and fencing token
     Observation observation = election.observe(who -> dashboard.show(who));
     candidacy.resign();
+    observation.close();
   }
 }

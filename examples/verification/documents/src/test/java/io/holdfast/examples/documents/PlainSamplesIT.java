@@ -86,10 +86,11 @@ class PlainSamplesIT {
   }
 
   @Test
-  void semaphore_grantsPermits() throws Exception {
+  void semaphore_afterTheSample_hasAllPermitsFree() throws Exception {
     service.semaphore(locks, "model");
 
     verify(service).train("model");
+    assertThat(locks.semaphore("gpus", 8).available()).isEqualTo(12);
   }
 
   @Test
