@@ -18,7 +18,7 @@ import java.util.stream.Stream;
 
 /**
  * Servers behind a proxy that enforces the published rules of a service. A stand-in proves nothing
- * about rules that nobody has published.
+ * about unpublished rules.
  *
  * @param proxy the address for clients
  * @param servers the shards, or the only server
