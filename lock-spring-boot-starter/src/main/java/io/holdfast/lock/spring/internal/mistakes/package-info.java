@@ -13,7 +13,7 @@
  * </ul>
  *
  * <p>A check opens no connection, disturbs no statement in progress, and takes a bounded time for
- * each call. Where that is not possible, or if the check itself fails, it gives up silently.
+ * each call. Where that is not possible, it gives up silently. A check that fails warns once.
  */
 @NullMarked
 package io.holdfast.lock.spring.internal.mistakes;
