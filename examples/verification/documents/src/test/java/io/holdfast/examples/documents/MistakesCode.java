@@ -12,7 +12,7 @@ import org.springframework.cache.annotation.Cacheable;
 import org.springframework.transaction.annotation.Transactional;
 import org.springframework.transaction.support.TransactionTemplate;
 
-/** The wrong and the right samples of docs/mistakes.md, each as a bean. */
+/** The mistakes of docs/mistakes.md and their fixes, each as a bean. */
 final class MistakesCode {
 
   private MistakesCode() {}
