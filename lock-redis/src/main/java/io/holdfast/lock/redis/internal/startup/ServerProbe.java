@@ -97,10 +97,14 @@ record ServerProbe(ScriptExecutor redis, RedisKeys keys, String inbox) {
     String marker = probeKey(inbox.substring(inbox.lastIndexOf(':') + 1));
     CompletionStage<List<Long>> written = step("write", marker);
     CompletionStage<List<Long>> undeclared = readCounter(marker);
-    if (join(written) == REFUSED) {
-      return KeyRule.ANY;
+    try {
+      BlockingWait.join(written);
+    } catch (CompletionException e) {
+      if (isRefusal(e)) {
+        return KeyRule.ANY;
+      }
+      throw e;
     }
-    BlockingWait.join(written); // Throws if the server is unavailable.
     List<CompletionStage<List<Long>>> sent =
         IntStream.range(0, READS).mapToObj(i -> step("read", probeKey("" + i), marker)).toList();
     List<Long> reads = sent.stream().map(ServerProbe::join).toList();
