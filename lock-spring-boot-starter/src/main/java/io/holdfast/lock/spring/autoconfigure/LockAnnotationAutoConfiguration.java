@@ -35,6 +35,12 @@ import org.springframework.context.annotation.Role;
 })
 public class LockAnnotationAutoConfiguration {
 
+  @Bean
+  @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
+  static ActiveCalls holdfastActiveCalls() {
+    return new ActiveCalls();
+  }
+
   /**
    * The beans that Spring creates together with the post-processors. Not a component, because a
    * scan would ignore the conditions of the outer class. Imported, because Spring finds no nested
@@ -43,17 +49,15 @@ public class LockAnnotationAutoConfiguration {
   @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
   static class AnnotationPostProcessors extends EarlyConfiguration {
 
-    @Bean
-    @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
-    static ActiveCalls holdfastActiveCalls() {
-      return new ActiveCalls();
-    }
+    /** Applications with Spring 7's fully qualified name generator use names with this prefix. */
+    private static final String QUALIFIED =
+        "io.holdfast.lock.spring.autoconfigure.LockAnnotationAutoConfiguration.";
 
     /**
      * Each context has its own, also below a parent with locks: keys, handlers, clients and
      * placeholders belong to the context of the locked bean.
      */
-    @Bean("holdfastLockAdvisor") // UnusedPropertyCheck needs this name, also with a generator.
+    @Bean({"holdfastLockAdvisor", QUALIFIED + "holdfastLockAdvisor"})
     @ConditionalOnMissingBean(search = SearchStrategy.CURRENT)
     @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
     LockAdvisor holdfastLockAdvisor() {
@@ -70,19 +74,19 @@ public class LockAnnotationAutoConfiguration {
       return advisor;
     }
 
-    @Bean
+    @Bean({"holdfastLockVerification", QUALIFIED + "holdfastLockVerification"})
     @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
     LockVerification holdfastLockVerification() {
       return new LockVerification(context().getBeanFactory(), bean(LockAdvisor.class));
     }
 
-    @Bean
+    @Bean({"holdfastEarlyProxyScheduling", QUALIFIED + "holdfastEarlyProxyScheduling"})
     @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
     EarlyProxyScheduling holdfastEarlyProxyScheduling() {
       return new EarlyProxyScheduling(context().getBeanFactory());
     }
 
-    @Bean
+    @Bean({"holdfastEarlyProxySchedulingUndo", QUALIFIED + "holdfastEarlyProxySchedulingUndo"})
     @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
     EarlyProxyScheduling.Undo holdfastEarlyProxySchedulingUndo() {
       return new EarlyProxyScheduling.Undo(bean(EarlyProxyScheduling.class));

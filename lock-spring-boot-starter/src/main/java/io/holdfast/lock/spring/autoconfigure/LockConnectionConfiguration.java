@@ -22,7 +22,11 @@ import org.springframework.core.type.AnnotatedTypeMetadata;
 @Configuration(proxyBeanMethods = false)
 class LockConnectionConfiguration {
 
-  @Bean("holdfastLockRedisConnectionDetails")
+  /** Applications with Spring 7's fully qualified name generator use names with this prefix. */
+  private static final String QUALIFIED =
+      "io.holdfast.lock.spring.autoconfigure.LockConnectionConfiguration.";
+
+  @Bean({"holdfastLockRedisConnectionDetails", QUALIFIED + "holdfastLockRedisConnectionDetails"})
   @Conditional(OnRedisCondition.class)
   @ConditionalOnMissingBean(LockRedisConnectionDetails.class)
   LockRedisConnectionDetails holdfastLockRedisConnectionDetails(
@@ -30,7 +34,7 @@ class LockConnectionConfiguration {
     return PropertiesConnectionDetails.redis(properties.redis(), bundles.getIfAvailable());
   }
 
-  @Bean("holdfastRedLockConnectionDetails")
+  @Bean({"holdfastRedLockConnectionDetails", QUALIFIED + "holdfastRedLockConnectionDetails"})
   @Conditional(OnRedlockNodesCondition.class)
   @ConditionalOnMissingBean(RedLockConnectionDetails.class)
   RedLockConnectionDetails holdfastRedLockConnectionDetails(

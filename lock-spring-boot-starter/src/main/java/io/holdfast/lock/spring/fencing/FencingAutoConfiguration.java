@@ -180,8 +180,12 @@ public class FencingAutoConfiguration {
   @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
   static class FencingPostProcessors extends EarlyConfiguration {
 
+    /** Applications with Spring 7's fully qualified name generator use names with this prefix. */
+    private static final String QUALIFIED =
+        "io.holdfast.lock.spring.fencing.FencingAutoConfiguration.";
+
     /** Reads the environment, because the bean of the properties must not be created so early. */
-    @Bean
+    @Bean({"holdfastFencingClaims", QUALIFIED + "holdfastFencingClaims"})
     @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
     Claims holdfastFencingClaims(ObjectProvider<FencedCalls.TransactionalTests> tests) {
       LockProperties.Fencing settings =
@@ -202,7 +206,7 @@ public class FencingAutoConfiguration {
     /**
      * Uses no bean of the application until the first data source exists: all pass this processor.
      */
-    @Bean
+    @Bean({"holdfastFencedDataSourceProcessor", QUALIFIED + "holdfastFencedDataSourceProcessor"})
     @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
     FencedDataSourceProcessor holdfastFencedDataSourceProcessor(
         ObjectProvider<FencedMethods> methods) {

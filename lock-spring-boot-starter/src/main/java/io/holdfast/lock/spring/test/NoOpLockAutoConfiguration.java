@@ -13,7 +13,11 @@ import org.springframework.context.annotation.Primary;
 @AutoConfiguration(before = LockAutoConfiguration.class)
 class NoOpLockAutoConfiguration {
 
-  @Bean("noOpLockClient") // LockDeployment needs this name, also with a generator.
+  /**
+   * {@code LockDeployment} needs the first name. Applications with Spring 7's fully qualified name
+   * generator use the second.
+   */
+  @Bean({"noOpLockClient", "io.holdfast.lock.spring.test.NoOpLockAutoConfiguration.noOpLockClient"})
   @Primary
   LockClient noOpLockClient() {
     return DefaultLockClient.create(

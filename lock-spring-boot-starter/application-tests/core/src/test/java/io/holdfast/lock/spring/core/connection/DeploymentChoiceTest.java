@@ -9,6 +9,7 @@ import io.holdfast.lock.spring.autoconfigure.LockAutoConfiguration;
 import io.holdfast.lock.spring.autoconfigure.LockRedisConnectionDetails;
 import io.holdfast.lock.spring.autoconfigure.RedLockConnectionDetails;
 import io.holdfast.lock.spring.core.LockFixture;
+import io.holdfast.lock.spring.fencing.FencingAutoConfiguration;
 import io.holdfast.server.embedded.InMemoryRedis;
 import java.util.HashMap;
 import java.util.List;
@@ -131,12 +132,16 @@ class DeploymentChoiceTest extends LockFixture {
   }
 
   /** Both name the starter's configuration classes. Spring 7's also names their bean methods. */
-  static Stream<Arguments> generatorsAndSources() {
+  static Stream<Class<?>> generators() {
     return Stream.of(
             "org.springframework.context.annotation.AnnotationBeanNameGenerator",
             "org.springframework.context.annotation.FullyQualifiedConfigurationBeanNameGenerator")
         .filter(generator -> ClassUtils.isPresent(generator, null))
-        .map(generator -> ClassUtils.resolveClassName(generator, null))
+        .map(generator -> ClassUtils.resolveClassName(generator, null));
+  }
+
+  static Stream<Arguments> generatorsAndSources() {
+    return generators()
         .flatMap(
             generator ->
                 Stream.of("uri", "nodes", "factory", "embedded=true", "late-uri")
@@ -150,15 +155,40 @@ class DeploymentChoiceTest extends LockFixture {
     with(source)
         .withConfiguration(AutoConfigurations.of(LockAnnotationAutoConfiguration.class))
         .withPropertyValues("holdfast.lock.key-prefix=shop", "holdfast.lock.fail-on-loss=true")
-        .withInitializer(
-            context ->
-                context
-                    .getBeanFactory()
-                    .registerSingleton(
-                        AnnotationConfigUtils.CONFIGURATION_BEAN_NAME_GENERATOR,
-                        BeanUtils.instantiateClass(generator)))
+        .withInitializer(context -> use(generator, context))
         .run(context -> assertThat(context).hasNotFailed());
     assertThat(output).doesNotContain("PropertyCheck");
+  }
+
+  @ParameterizedTest
+  @MethodSource("generators")
+  void ownBeanNameGenerator_keepsTheQualifiedNamesOfBeans(Class<?> generator) {
+    String annotations = LockAnnotationAutoConfiguration.class.getName();
+    String fencing = FencingAutoConfiguration.class.getName();
+    String connection = "io.holdfast.lock.spring.autoconfigure.LockConnectionConfiguration";
+    with("uri")
+        .withConfiguration(
+            AutoConfigurations.of(
+                LockAnnotationAutoConfiguration.class, FencingAutoConfiguration.class))
+        .withInitializer(context -> use(generator, context))
+        .run(
+            context ->
+                assertThat(context)
+                    .hasBean(annotations + ".holdfastLockAdvisor")
+                    .hasBean(annotations + ".holdfastLockVerification")
+                    .hasBean(annotations + ".holdfastEarlyProxyScheduling")
+                    .hasBean(annotations + ".holdfastEarlyProxySchedulingUndo")
+                    .hasBean(fencing + ".holdfastFencingClaims")
+                    .hasBean(fencing + ".holdfastFencedDataSourceProcessor")
+                    .hasBean(connection + ".holdfastLockRedisConnectionDetails"));
+  }
+
+  private static void use(Class<?> generator, ConfigurableApplicationContext context) {
+    context
+        .getBeanFactory()
+        .registerSingleton(
+            AnnotationConfigUtils.CONFIGURATION_BEAN_NAME_GENERATOR,
+            BeanUtils.instantiateClass(generator));
   }
 
   private static ApplicationContextRunner with(String sources) {
