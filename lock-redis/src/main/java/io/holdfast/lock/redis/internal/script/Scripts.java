@@ -3,7 +3,6 @@ package io.holdfast.lock.redis.internal.script;
 import io.holdfast.lock.redis.RedisScript;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.stream.Stream;
 
 /**
  * The scripts of the lock protocol, each with the files that it consists of. The files are
@@ -15,6 +14,12 @@ public final class Scripts {
   private static final String FENCING = "fencing.lua";
   private static final String OWNER = "owner.lua";
 
+  /** The files that the scripts of mutexes have in common. */
+  private static final String MUTEX = "queue.lua fencing.lua grant.lua request.lua mutex.lua";
+
+  /** The files that the scripts of the other locks have in common. */
+  private static final String SHARED = "queue.lua fencing.lua request.lua watchers.lua shared.lua";
+
   /** The names of the files of each script, separated by blanks. */
   private static final Map<RedisScript, String> FILES = new ConcurrentHashMap<>();
 
@@ -22,34 +27,18 @@ public final class Scripts {
 
   // ---- mutexes
 
-  public static final RedisScript ACQUIRE =
-      load(
-          "uncontended-acquire.lua",
-          "queue.lua",
-          FENCING,
-          "grant.lua",
-          "request.lua",
-          "mutex.lua",
-          "acquire.lua");
-  public static final RedisScript RELEASE =
-      load(
-          "uncontended-release.lua",
-          "queue.lua",
-          FENCING,
-          "grant.lua",
-          "request.lua",
-          "mutex.lua",
-          "release.lua");
+  public static final RedisScript ACQUIRE = load("uncontended-acquire.lua", MUTEX, "acquire.lua");
+  public static final RedisScript RELEASE = load("uncontended-release.lua", MUTEX, "release.lua");
 
   /** Releases a mutex and requests it again, or releases one that its client wanted to retain. */
-  public static final RedisScript RELEASE_AND_ACQUIRE = mutex("release.lua");
+  public static final RedisScript RELEASE_AND_ACQUIRE = load(MUTEX, "release.lua");
 
-  public static final RedisScript RELEASE_MANY = mutex("release-many.lua");
-  public static final RedisScript END_RETENTION = mutex("end-retention.lua");
+  public static final RedisScript RELEASE_MANY = load(MUTEX, "release-many.lua");
+  public static final RedisScript END_RETENTION = load(MUTEX, "end-retention.lua");
   public static final RedisScript RENEW = load("renew.lua");
   public static final RedisScript RENEW_BY_DEADLINE = load(FENCING, "deadline.lua", "renew.lua");
-  public static final RedisScript FORCE_RELEASE = mutex(OWNER, "force-release.lua");
-  public static final RedisScript INSPECT = mutex(OWNER, "check-number.lua", "inspect.lua");
+  public static final RedisScript FORCE_RELEASE = load(MUTEX, OWNER, "force-release.lua");
+  public static final RedisScript INSPECT = load(MUTEX, OWNER, "check-number.lua", "inspect.lua");
   public static final RedisScript IS_LOCKED = load("is-locked.lua");
   public static final RedisScript READ_LOCKS = load(FENCING, OWNER, "read-locks.lua");
   public static final RedisScript NOTIFY = load("check-number.lua", "notify.lua");
@@ -63,17 +52,18 @@ public final class Scripts {
 
   // ---- other synchronizers
 
-  public static final RedisScript SHARED_ACQUIRE = shared("shared-acquire.lua");
-  public static final RedisScript SHARED_RELEASE = shared("shared-release.lua");
-  public static final RedisScript SHARED_RENEW = shared("shared-renew.lua");
+  public static final RedisScript SHARED_ACQUIRE = load(SHARED, "shared-acquire.lua");
+  public static final RedisScript SHARED_RELEASE = load(SHARED, "shared-release.lua");
+  public static final RedisScript SHARED_RENEW = load(SHARED, "shared-renew.lua");
   public static final RedisScript SHARED_RENEW_BY_DEADLINE =
-      shared("deadline.lua", "shared-renew.lua");
+      load(SHARED, "deadline.lua", "shared-renew.lua");
   public static final RedisScript SHARED_IS_LOCKED = load(FENCING, "shared-is-locked.lua");
-  public static final RedisScript EXCHANGE = shared("exchange.lua");
-  public static final RedisScript INSPECT_SHARED = shared("inspect-shared.lua");
-  public static final RedisScript FORCE_RELEASE_SHARED = shared(OWNER, "force-release-shared.lua");
-  public static final RedisScript PERMITS = shared("permits.lua");
-  public static final RedisScript LEADER = shared("leader.lua");
+  public static final RedisScript EXCHANGE = load(SHARED, "exchange.lua");
+  public static final RedisScript INSPECT_SHARED = load(SHARED, "inspect-shared.lua");
+  public static final RedisScript FORCE_RELEASE_SHARED =
+      load(SHARED, OWNER, "force-release-shared.lua");
+  public static final RedisScript PERMITS = load(SHARED, "permits.lua");
+  public static final RedisScript LEADER = load(SHARED, "leader.lua");
   public static final RedisScript LATCH = load(FENCING, "watchers.lua", "latch.lua");
   public static final RedisScript JOB = load(FENCING, "job.lua");
 
@@ -95,29 +85,14 @@ public final class Scripts {
 
   /** Returns the variant of one of these scripts for the {@link RestrictedExecutor}. */
   static RedisScript restricted(RedisScript script) {
-    return RESTRICTED.computeIfAbsent(
-        script, any -> load(("restricted.lua " + FILES.get(script)).split(" ")));
+    return RESTRICTED.computeIfAbsent(script, any -> load("restricted.lua " + FILES.get(script)));
   }
 
-  private static RedisScript mutex(String... files) {
-    return load(
-        Stream.concat(
-                Stream.of("queue.lua", FENCING, "grant.lua", "request.lua", "mutex.lua"),
-                Stream.of(files))
-            .toArray(String[]::new));
-  }
-
-  private static RedisScript shared(String... files) {
-    return load(
-        Stream.concat(
-                Stream.of("queue.lua", FENCING, "request.lua", "watchers.lua", "shared.lua"),
-                Stream.of(files))
-            .toArray(String[]::new));
-  }
-
-  private static RedisScript load(String... files) {
-    RedisScript script = RedisScript.of(RedisScript.class, files);
-    FILES.put(script, String.join(" ", files));
+  /** Loads a script. An argument may name several files, separated by blanks. */
+  private static RedisScript load(String... parts) {
+    String files = String.join(" ", parts);
+    RedisScript script = RedisScript.of(RedisScript.class, files.split(" "));
+    FILES.put(script, files);
     return script;
   }
 }
