@@ -30,13 +30,9 @@ final class ContentionText {
     if (contention.deadlock().contains(lockName)) {
       text.append(" The holder is this thread itself; only asLock() is reentrant.");
     } else if (!contention.deadlock().isEmpty()) {
-      text.append(' ')
-          .append(holder)
-          .append(" holds ")
-          .append(lockName)
-          .append(" and waits for ")
-          .append(String.join(", ", contention.deadlock()))
-          .append(", which you hold: take them in one order, or use a multi-lock.");
+      text.append(
+          " %s holds %s and waits for %s, which you hold: take them in one order, or use a multi-lock."
+              .formatted(holder, lockName, String.join(", ", contention.deadlock())));
     }
     return text.toString();
   }

@@ -1,5 +1,7 @@
 package io.holdfast.lock.redis.internal.admin;
 
+import static java.util.stream.Collectors.joining;
+
 import io.holdfast.lock.LockType;
 import io.holdfast.lock.spi.LocalLock;
 import io.holdfast.lock.spi.LockId;
@@ -7,7 +9,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.stream.Collectors;
+import java.util.StringJoiner;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -59,49 +61,38 @@ record LockPage(long request, String inbox, String owner, boolean hasMore, List<
 
   /** Returns the message. */
   String toMessage() {
-    StringBuilder text =
-        new StringBuilder(PREFIX)
-            .append(request)
-            .append('\t')
-            .append(inbox)
-            .append('\t')
-            .append(owner)
-            .append('\t')
-            .append(hasMore ? '1' : '0');
-    locks.forEach(lock -> text.append('\n').append(line(lock)));
-    return text.toString();
+    StringJoiner lines = new StringJoiner("\n");
+    lines.add(PREFIX + fields(request, inbox, owner, flag(hasMore)));
+    locks.forEach(lock -> lines.add(line(lock)));
+    return lines.toString();
   }
 
   private static String line(LocalLock lock) {
+    String line = fields(idFields(lock.id()), lock.waiters(), lock.longestWait().toMillis());
     LocalLock.Hold hold = lock.hold();
-    StringBuilder text =
-        new StringBuilder()
-            .append(lock.id().type())
-            .append('\t')
-            .append(lock.id().lockName())
-            .append('\t')
-            .append(lock.waiters())
-            .append('\t')
-            .append(lock.longestWait().toMillis());
-    if (hold != null) {
-      text.append('\t')
-          .append(hold.permits())
-          .append('\t')
-          .append(hold.exclusive() ? '1' : '0')
-          .append('\t')
-          .append(hold.retained() ? '1' : '0')
-          .append('\t')
-          .append(hold.heldFor().toMillis())
-          .append('\t')
-          .append(hold.fencingToken())
-          .append('\t')
-          .append(
-              hold.waitsFor().stream()
-                  .limit(MAX_AWAITED)
-                  .map(id -> id.type() + "\t" + id.lockName())
-                  .collect(Collectors.joining("\t")));
+    if (hold == null) {
+      return line;
     }
-    return text.toString();
+    return fields(
+        line,
+        hold.permits(),
+        flag(hold.exclusive()),
+        flag(hold.retained()),
+        hold.heldFor().toMillis(),
+        hold.fencingToken(),
+        hold.waitsFor().stream().limit(MAX_AWAITED).map(LockPage::idFields).collect(joining("\t")));
+  }
+
+  private static String idFields(LockId id) {
+    return id.type() + "\t" + id.lockName();
+  }
+
+  private static String fields(Object... values) {
+    return Arrays.stream(values).map(String::valueOf).collect(joining("\t"));
+  }
+
+  private static int flag(boolean value) {
+    return value ? 1 : 0;
   }
 
   /** Returns null if the message has another format: any program may publish to any channel. */
