@@ -56,15 +56,17 @@ final class ClientSurvey {
    */
   private static final long MAX_SUBSCRIBERS = 1_000_000;
 
+  /** A regular expression for the name of a lock type. */
+  static final String LOCK_TYPES =
+      Stream.of(LockType.values()).map(Enum::name).collect(Collectors.joining("|"));
+
   /**
    * Contains the inbox for the reply, the number of the request, the last lock of the previous page
    * if there is one, and the prefix of the names.
    */
   private static final Pattern REQUEST =
       Pattern.compile(
-          "who holds (\\S+) \t(\\d{1,18})\t(|%s)\t([^\t]*)\t(.*)"
-              .formatted(
-                  Stream.of(LockType.values()).map(Enum::name).collect(Collectors.joining("|"))),
+          "who holds (\\S+) \t(\\d{1,18})\t(|%s)\t([^\t]*)\t(.*)".formatted(LOCK_TYPES),
           Pattern.DOTALL);
 
   /** The beginning of a page, or the reply of a client that uses another database. */
@@ -199,14 +201,11 @@ final class ClientSurvey {
     }
 
     private CompletionStage<List<Long>> ask(String channel, String afterType, String afterName) {
-      String request =
-          String.join(
-              "\t", "who holds " + self.inbox() + " ", "" + number, afterType, afterName, prefix);
       return redis.run(
           Scripts.ASK_CLIENTS,
           new String[] {marker(self.inbox(), number)},
           channel,
-          request,
+          request(self.inbox(), number, afterType, afterName, prefix),
           Long.toString(MAX_DURATION.toMillis()));
     }
 
@@ -273,6 +272,11 @@ final class ClientSurvey {
   }
 
   // ---- messages
+
+  /** Returns the text of a request. The {@link RedisHolderLookup} uses the same format. */
+  static String request(String inbox, long number, String... fields) {
+    return "who holds " + inbox + " \t" + number + '\t' + String.join("\t", fields);
+  }
 
   /** Handles a request or a reply. Returns false if the message is something else. */
   boolean handleMessage(String message, LeaseListener client) {

@@ -22,8 +22,6 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -44,8 +42,7 @@ final class RedisHolderLookup {
   private static final Pattern REQUEST =
       Pattern.compile(
           "who holds (\\S+) \\t(\\d{1,18})\\t=(%s)\\t([^\\t]+)\\t(\\d+)"
-              .formatted(
-                  Stream.of(LockType.values()).map(Enum::name).collect(Collectors.joining("|"))));
+              .formatted(ClientSurvey.LOCK_TYPES));
 
   /** A holder that does not reply in this time is paused or disconnected. */
   private static final Duration HOLDER_TIMEOUT = Duration.ofMillis(80);
@@ -94,13 +91,7 @@ final class RedisHolderLookup {
     pending.put(number, reply);
     Cancellable timeout = time.schedule(HOLDER_TIMEOUT, () -> reply.complete(null));
     String request =
-        String.join(
-            "\t",
-            "who holds " + self.inbox() + " ",
-            "" + number,
-            "=" + lock.type(),
-            lock.lockName(),
-            "");
+        ClientSurvey.request(self.inbox(), number, "=" + lock.type(), lock.lockName(), "");
     String holders = keys.holders(lock.family(), lock.lockName());
     return redis
         .run(
