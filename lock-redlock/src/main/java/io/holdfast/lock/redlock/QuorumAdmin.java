@@ -7,6 +7,7 @@ import io.holdfast.lock.LockHolder.State;
 import io.holdfast.lock.LockList;
 import io.holdfast.lock.LockQuery;
 import io.holdfast.lock.LockReport;
+import io.holdfast.lock.engine.runtime.NoOpLeaseListener;
 import io.holdfast.lock.redis.ClientRequests;
 import io.holdfast.lock.spi.BackendException;
 import io.holdfast.lock.spi.LeaseListener;
@@ -29,23 +30,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class QuorumAdmin {
 
-  /** Used until a listener is registered. */
-  private static final LeaseListener NO_LISTENER =
-      new LeaseListener() {
-        @Override
-        public void changed(String lockName) {}
-
-        @Override
-        public void allChanged() {}
-
-        @Deprecated
-        @Override
-        public void takenAway(String lockName, String token) {}
-      };
-
   private final QuorumContext context;
   private final List<ClientRequests> requests;
-  private volatile LeaseListener client = NO_LISTENER;
+  private volatile LeaseListener client = new NoOpLeaseListener();
 
   QuorumAdmin(QuorumContext context) {
     this.context = context;

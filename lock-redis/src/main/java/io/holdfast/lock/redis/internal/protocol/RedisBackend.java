@@ -6,6 +6,7 @@ import io.holdfast.lock.LockList;
 import io.holdfast.lock.LockQuery;
 import io.holdfast.lock.LockReport;
 import io.holdfast.lock.LockType;
+import io.holdfast.lock.engine.runtime.NoOpLeaseListener;
 import io.holdfast.lock.redis.RedisScript;
 import io.holdfast.lock.redis.internal.admin.ClientQueries;
 import io.holdfast.lock.redis.internal.admin.RedisLockAdmin;
@@ -79,20 +80,6 @@ public final class RedisBackend implements LockBackend {
   /** The number of values in the reply to a refused request before the name of the holder. */
   private static final int BEFORE_HOLDER = 3;
 
-  /** Used until a listener is registered. */
-  private static final LeaseListener NO_LISTENER =
-      new LeaseListener() {
-        @Override
-        public void changed(String lockName) {}
-
-        @Override
-        public void allChanged() {}
-
-        @Deprecated
-        @Override
-        public void takenAway(String lockName, String token) {}
-      };
-
   private final ScriptExecutor redis;
   private final Inbox inbox;
   private final RedisKeys keys;
@@ -100,7 +87,7 @@ public final class RedisBackend implements LockBackend {
   private final ScriptArguments arguments;
   private final RedisLockAdmin admin;
   private final ClientQueries queries;
-  private volatile LeaseListener leaseListener = NO_LISTENER;
+  private volatile LeaseListener leaseListener = new NoOpLeaseListener();
   private final Duration requestTimeout;
   private final Runnable onClose;
   private final ReplicatedGrants grants = new ReplicatedGrants();
