@@ -1,5 +1,6 @@
 package io.holdfast.lock.redlock;
 
+import io.holdfast.lock.engine.runtime.Engine;
 import io.holdfast.lock.redis.RedisNode;
 import io.holdfast.lock.redis.ServerFacts;
 import io.holdfast.lock.spi.TimeSource;
@@ -96,11 +97,8 @@ final class NodeEligibility {
   }
 
   /** Retries, unless the connection was lost: the next connection triggers a check anyway. */
-  private void checkLater(long session, @Nullable Throwable failure) {
-    Throwable cause = Failures.unwrap(failure);
-    if (cause != null) {
-      lastFailure = String.valueOf(cause.getMessage());
-    }
+  private void checkLater(long session, Throwable failure) {
+    lastFailure = String.valueOf(Engine.unwrap(failure).getMessage());
     if (!closed && node.session() == session) {
       time.schedule(RETRY_DELAY, this::check);
     }

@@ -295,7 +295,7 @@ final class QuorumAcquire {
               (token, failure) -> {
                 try {
                   if (token == null) {
-                    abort(null, toBackendException(failure));
+                    abort(null, failure);
                   } else {
                     won(token);
                   }
@@ -342,7 +342,7 @@ final class QuorumAcquire {
           .toList();
     }
 
-    private void abort(@Nullable AcquireReply taken, @Nullable BackendException failure) {
+    private void abort(@Nullable AcquireReply taken, @Nullable Throwable failure) {
       boolean goesOn = !attempt.key().waitTime().isZero();
       attempt.end();
       release.undo(attempt, notRefusing(), goesOn);
@@ -424,13 +424,5 @@ final class QuorumAcquire {
         lock.unlock();
       }
     }
-  }
-
-  private static BackendException toBackendException(@Nullable Throwable failure) {
-    Throwable cause = Failures.unwrap(failure);
-    return cause instanceof BackendException known
-        ? known
-        : BackendException.transientFailure(
-            "the fencing token could not be stored on a quorum", cause);
   }
 }

@@ -1,5 +1,6 @@
 package io.holdfast.lock.redlock;
 
+import io.holdfast.lock.engine.runtime.Engine;
 import io.holdfast.lock.engine.runtime.RunningTime;
 import io.holdfast.lock.redis.ClientRequests;
 import io.holdfast.lock.redis.RedisIdentity;
@@ -203,10 +204,8 @@ final class QuorumNode {
   }
 
   private static Vote.Failed failed(@Nullable Throwable failure) {
-    Throwable cause = Failures.unwrap(failure);
     return new Vote.Failed(
-        cause == null ? "no reply" : String.valueOf(cause.getMessage()),
-        Failures.isPermanent(failure));
+        String.valueOf(Engine.unwrap(failure).getMessage()), Failures.isPermanent(failure));
   }
 
   /**
