@@ -32,7 +32,8 @@ final class MeteredEvents implements LockEvents {
 
   @Override
   public Holding holding(String group) {
-    return new MeteredHolding(meters(group), Timer.start(registry));
+    GroupMeters meters = meters(group);
+    return new MeteredHolding(meters, Timer.start(registry), meters.held.start());
   }
 
   @Override
@@ -74,17 +75,8 @@ final class MeteredEvents implements LockEvents {
     }
   }
 
-  private static final class MeteredHolding implements Holding {
-
-    private final GroupMeters meters;
-    private final Timer.Sample since;
-    private final LongTaskTimer.Sample held;
-
-    MeteredHolding(GroupMeters meters, Timer.Sample since) {
-      this.meters = meters;
-      this.since = since;
-      this.held = meters.held.start();
-    }
+  private record MeteredHolding(GroupMeters meters, Timer.Sample since, LongTaskTimer.Sample held)
+      implements Holding {
 
     @Override
     public void renewed() {

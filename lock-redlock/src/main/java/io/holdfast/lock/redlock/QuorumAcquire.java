@@ -23,25 +23,10 @@ import org.jspecify.annotations.Nullable;
  * follows the acquire request on the same connection. A grant that arrives after the attempt has
  * ended is undone again.
  */
-final class QuorumAcquire {
+record QuorumAcquire(
+    QuorumContext context, AttemptRegistry attempts, QuorumWaiters waiters, QuorumRelease release) {
 
   private static final int REPEATS_IN_DOUBT = 3;
-
-  private final QuorumContext context;
-  private final AttemptRegistry attempts;
-  private final QuorumWaiters waiters;
-  private final QuorumRelease release;
-
-  QuorumAcquire(
-      QuorumContext context,
-      AttemptRegistry attempts,
-      QuorumWaiters waiters,
-      QuorumRelease release) {
-    this.context = context;
-    this.attempts = attempts;
-    this.waiters = waiters;
-    this.release = release;
-  }
 
   /** Makes one attempt. A successful acquisition is removed from the waiters. */
   CompletionStage<AcquireReply> acquire(LeaseKey key) {

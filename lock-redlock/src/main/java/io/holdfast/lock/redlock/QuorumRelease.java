@@ -21,19 +21,11 @@ import org.slf4j.LoggerFactory;
  * Removes locks from the nodes: those of a failed attempt, or everything that an acquisition may
  * have left when its lease is released or it is given up.
  */
-final class QuorumRelease {
+record QuorumRelease(QuorumContext context, AttemptRegistry attempts) {
 
   private static final Logger LOG = LoggerFactory.getLogger(QuorumRelease.class);
   private static final int ALL_ATTEMPTS = Integer.MAX_VALUE;
   private static final int MAX_REACQUIRES = 8;
-
-  private final QuorumContext context;
-  private final AttemptRegistry attempts;
-
-  QuorumRelease(QuorumContext context, AttemptRegistry attempts) {
-    this.context = context;
-    this.attempts = attempts;
-  }
 
   /** Releases the lock on all nodes. Completes as soon as a majority has decided the result. */
   CompletionStage<ReleaseReply> release(LeaseKey key) {

@@ -31,21 +31,11 @@ import org.jspecify.annotations.Nullable;
  * <p>A reply counts until the lease ends. The engine repeats a renewal that takes long, and ignores
  * one that is confirmed after the end.
  */
-final class QuorumRenewal {
+record QuorumRenewal(QuorumContext context, AttemptRegistry attempts, QuorumRelease release) {
 
   private static final long RENEWED = 1;
   private static final long NOT_OWNER = 2;
   private static final long GONE = 3;
-
-  private final QuorumContext context;
-  private final AttemptRegistry attempts;
-  private final QuorumRelease release;
-
-  QuorumRenewal(QuorumContext context, AttemptRegistry attempts, QuorumRelease release) {
-    this.context = context;
-    this.attempts = attempts;
-    this.release = release;
-  }
 
   /** Renews the leases. A lease that is no longer tracked is reported as gone. */
   CompletionStage<List<RenewalReply>> renew(List<Renewal> renewals) {

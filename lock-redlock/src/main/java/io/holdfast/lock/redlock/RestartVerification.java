@@ -12,17 +12,7 @@ import java.util.concurrent.atomic.AtomicIntegerArray;
  * <p>It changes no lock and ends no lease. A failed request is not repeated, because the next
  * renewal serves the same purpose.
  */
-final class RestartVerification {
-
-  private final QuorumContext context;
-  private final AttemptRegistry attempts;
-  private final int batchSize;
-
-  RestartVerification(QuorumContext context, AttemptRegistry attempts, int batchSize) {
-    this.context = context;
-    this.attempts = attempts;
-    this.batchSize = batchSize;
-  }
+record RestartVerification(QuorumContext context, AttemptRegistry attempts, int batchSize) {
 
   /** Verifies all leases without waiting for the replies. */
   void verifyAll() {

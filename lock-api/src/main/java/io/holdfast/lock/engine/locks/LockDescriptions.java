@@ -25,18 +25,10 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Describes what this client holds, retains and waits for, for operators and in messages. */
-final class LockDescriptions {
+record LockDescriptions(NamedLocks all, LatchWaiters latchWaiters) {
 
   /** The number of readers or permits that are looked at to explain a timeout. */
   static final int MAX_GRANTS = 100;
-
-  private final NamedLocks all;
-  private final LatchWaiters latchWaiters;
-
-  LockDescriptions(NamedLocks all, LatchWaiters latchWaiters) {
-    this.all = all;
-    this.latchWaiters = latchWaiters;
-  }
 
   /** Returns whether the grant has a valid lease that a blocking call has acquired. */
   static boolean isHeldByAThread(Grant grant) {

@@ -23,29 +23,14 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /** The protocol of all synchronizers but mutexes, on one Redis deployment. */
-final class RedisSynchronizers implements SynchronizerBackend {
-
-  private final ScriptExecutor redis;
-  private final RedisKeys keys;
-  private final TimeSource time;
-  private final ScriptArguments arguments;
-  private final ChangeListeners changeListeners;
-  private final ReplicatedGrants grants;
-
-  RedisSynchronizers(
-      ScriptExecutor redis,
-      RedisKeys keys,
-      TimeSource time,
-      ScriptArguments arguments,
-      ChangeListeners changeListeners,
-      ReplicatedGrants grants) {
-    this.redis = redis;
-    this.keys = keys;
-    this.time = time;
-    this.arguments = arguments;
-    this.changeListeners = changeListeners;
-    this.grants = grants;
-  }
+record RedisSynchronizers(
+    ScriptExecutor redis,
+    RedisKeys keys,
+    TimeSource time,
+    ScriptArguments arguments,
+    ChangeListeners changeListeners,
+    ReplicatedGrants grants)
+    implements SynchronizerBackend {
 
   @Override
   public CompletionStage<AcquireReply> exchange(LeaseKey held, LeaseKey wanted) {

@@ -23,32 +23,15 @@ import java.util.function.Consumer;
  * <p>Redis tracks a key until it is written, even for a client that is gone. So a release deletes
  * the lock, and writes and deletes the queue if the client wanted to retain it. Only a crash while
  * a lock is retained leaves an entry, until another client waits for that lock.
+ *
+ * @param onChanged receives the key of a lock that was deleted before it was tracked
  */
-final class TrackedLocks {
-
-  private final ScriptExecutor redis;
-  private final RedisKeys keys;
-  private final Recalls recalls;
-  private final ScriptArguments arguments;
-  private final Consumer<String> onChanged;
-
-  /**
-   * Creates an empty set.
-   *
-   * @param onChanged receives the key of a lock that was deleted before it was tracked
-   */
-  TrackedLocks(
-      ScriptExecutor redis,
-      RedisKeys keys,
-      Recalls recalls,
-      ScriptArguments arguments,
-      Consumer<String> onChanged) {
-    this.redis = redis;
-    this.keys = keys;
-    this.recalls = recalls;
-    this.arguments = arguments;
-    this.onChanged = onChanged;
-  }
+record TrackedLocks(
+    ScriptExecutor redis,
+    RedisKeys keys,
+    Recalls recalls,
+    ScriptArguments arguments,
+    Consumer<String> onChanged) {
 
   /** Called when a lock was granted that this client may retain. */
   void onRetainable(LeaseKey granted) {

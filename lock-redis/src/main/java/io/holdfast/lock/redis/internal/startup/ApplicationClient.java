@@ -18,35 +18,19 @@ import org.slf4j.LoggerFactory;
  * and locks need other rules for refreshing it. Other credentials need a new client too, because
  * the options of a client decide whether its connections authenticate again with a new token. So
  * does a host name, because Lettuce's client tries only its first address.
+ *
+ * @param address the address for messages
+ * @param copies creates clients with the settings of the application's client
  */
-final class ApplicationClient implements ClientProvider {
+record ApplicationClient(
+    AbstractRedisClient client,
+    ClientSettings settings,
+    String address,
+    boolean hasOtherCredentials,
+    NewClients copies)
+    implements ClientProvider {
 
   private static final Logger LOG = LoggerFactory.getLogger(ApplicationClient.class);
-
-  private final AbstractRedisClient client;
-  private final ClientSettings settings;
-  private final String address;
-  private final boolean hasOtherCredentials;
-  private final NewClients copies;
-
-  /**
-   * Creates a provider.
-   *
-   * @param address the address for messages
-   * @param copies creates clients with the settings of the application's client
-   */
-  ApplicationClient(
-      AbstractRedisClient client,
-      ClientSettings settings,
-      String address,
-      boolean hasOtherCredentials,
-      NewClients copies) {
-    this.client = client;
-    this.settings = settings;
-    this.address = address;
-    this.hasOtherCredentials = hasOtherCredentials;
-    this.copies = copies;
-  }
 
   @Override
   public String describe(List<RedisURI> uris) {
