@@ -17,7 +17,6 @@ import io.holdfast.lock.spi.ReleaseReply;
 import io.holdfast.lock.spi.Renewal;
 import io.holdfast.lock.spi.RenewalReply;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -215,10 +214,8 @@ final class QuorumBackend implements LockBackend {
   }
 
   /** Returns one future for each node, which completes when the node has been identified. */
-  List<CompletableFuture<?>> firstChecks() {
-    List<CompletableFuture<?>> checks = new ArrayList<>();
-    context.nodes().forEach(node -> checks.add(node.eligibility().firstCheck()));
-    return checks;
+  List<CompletableFuture<Void>> firstChecks() {
+    return context.nodes().stream().map(node -> node.eligibility().firstCheck()).toList();
   }
 
   QuorumContext context() {

@@ -8,7 +8,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.locks.ReentrantLock;
@@ -174,7 +173,7 @@ record QuorumRenewal(QuorumContext context, AttemptRegistry attempts, QuorumRele
         }
         nodesReplied += hasCounted ? 1 : 0;
         if (open == 0) {
-          List<RenewalReply> all = List.of(decidedAll());
+          List<RenewalReply> all = List.of(decided);
           consequences.add(() -> replies.complete(all));
         }
       } finally {
@@ -266,15 +265,6 @@ record QuorumRenewal(QuorumContext context, AttemptRegistry attempts, QuorumRele
         return heldByOthers[lease] > gone[lease] ? RenewalReply.NOT_OWNER : RenewalReply.GONE;
       }
       return nodesCompleted == quorum.nodes() ? RenewalReply.FAILED : null;
-    }
-
-    @GuardedBy("lock")
-    private RenewalReply[] decidedAll() {
-      RenewalReply[] all = new RenewalReply[decided.length];
-      for (int i = 0; i < all.length; i++) {
-        all[i] = Objects.requireNonNull(decided[i]);
-      }
-      return all;
     }
   }
 
