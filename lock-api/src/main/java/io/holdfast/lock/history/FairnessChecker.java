@@ -8,7 +8,6 @@ import java.util.Map;
 import java.util.NavigableSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Checks that a lock was granted to its waiters in FIFO order. Fencing tokens show the order of the
@@ -56,10 +55,10 @@ final class FairnessChecker {
               found.add(
                   "%s: %s overtook %s".formatted(lockName, acquisition, longest.acquisition()));
             }
-            longest =
-                earlier(
-                    longest,
-                    new QueuedAcquisition(acquisition, queuedSince(lockName, acquisition)));
+            long since = queuedSince(lockName, acquisition);
+            if (longest == null || since < longest.since()) {
+              longest = new QueuedAcquisition(acquisition, since);
+            }
           }
         });
     return found;
@@ -68,10 +67,5 @@ final class FairnessChecker {
   private long queuedSince(String lockName, GrantedAcquisition acquisition) {
     Long end = gaveUp.getOrDefault(lockName, new TreeSet<>()).floor(acquisition.completedAt());
     return end == null ? acquisition.requestedAt() : Math.max(acquisition.requestedAt(), end);
-  }
-
-  private static QueuedAcquisition earlier(
-      @Nullable QueuedAcquisition one, QueuedAcquisition other) {
-    return one != null && one.since() <= other.since() ? one : other;
   }
 }

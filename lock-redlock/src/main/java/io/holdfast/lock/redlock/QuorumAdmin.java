@@ -22,7 +22,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Lists, inspects and force-releases the locks of a quorum for operators. Clients ask each other
@@ -69,15 +68,11 @@ final class QuorumAdmin {
         .toList();
   }
 
-  private @Nullable ClientRequests anyNode() {
-    return voting().stream().findFirst().orElse(null);
-  }
-
   CompletionStage<LockContention> contention(LockId lock, Set<LockId> heldByCaller) {
-    ClientRequests node = anyNode();
-    return node == null
+    List<ClientRequests> nodes = voting();
+    return nodes.isEmpty()
         ? CompletableFuture.completedStage(LockContention.UNKNOWN)
-        : node.contention(lock, heldByCaller, client);
+        : nodes.get(0).contention(lock, heldByCaller, client);
   }
 
   CompletionStage<LockList> list(LockQuery query) {

@@ -27,23 +27,16 @@ final class QuorumMetrics implements QuorumListener {
 
   QuorumMetrics(MeterRegistry registry) {
     this.registry = registry;
-    this.granted = votes("granted");
-    this.refused = votes("refused");
-    this.failed = votes("failed");
+    this.granted = counter(QuorumMeter.VOTES, "granted");
+    this.refused = counter(QuorumMeter.VOTES, "refused");
+    this.failed = counter(QuorumMeter.VOTES, "failed");
     for (ReleaseOutcome outcome : ReleaseOutcome.values()) {
-      releases.put(outcome, releases(outcome));
+      releases.put(outcome, counter(QuorumMeter.RELEASES, outcome.name().toLowerCase(Locale.ROOT)));
     }
   }
 
-  private Counter releases(ReleaseOutcome outcome) {
-    QuorumMeter meter = QuorumMeter.RELEASES;
-    return registry.counter(
-        meter.meterName(), meter.tags().get(0), outcome.name().toLowerCase(Locale.ROOT));
-  }
-
-  private Counter votes(String vote) {
-    QuorumMeter meter = QuorumMeter.VOTES;
-    return registry.counter(meter.meterName(), meter.tags().get(0), vote);
+  private Counter counter(QuorumMeter meter, String tagValue) {
+    return registry.counter(meter.meterName(), meter.tags().get(0), tagValue);
   }
 
   @Override
@@ -74,14 +67,10 @@ final class QuorumMetrics implements QuorumListener {
 
   private Gauge gauge(QuorumNode node, NodeStatus.State state) {
     QuorumMeter meter = QuorumMeter.NODES;
-    return Gauge.builder(meter.meterName(), node, voter -> isIn(voter, state) ? 1 : 0)
+    return Gauge.builder(meter.meterName(), node, voter -> voter.status().state() == state ? 1 : 0)
         .tag(meter.tags().get(0), node.address())
         .tag(meter.tags().get(1), state.name().toLowerCase(Locale.ROOT))
         .register(registry);
-  }
-
-  private static boolean isIn(QuorumNode node, NodeStatus.State state) {
-    return node.status().state() == state;
   }
 
   /** Removes the gauges. */
