@@ -28,12 +28,6 @@ sealed interface Vote {
    * @param owner the readable name of the holder; may be empty
    */
   record Refused(Duration heldFor, long holder, String owner) implements Vote {
-
-    /** Creates a vote for a holder without a name. */
-    Refused(Duration heldFor, long holder) {
-      this(heldFor, holder, "");
-    }
-
     @Override
     public String describe() {
       return heldFor.isNegative()

@@ -166,7 +166,7 @@ class ArithmeticTest {
       tally.record(
           node,
           node < heldForMillis.size()
-              ? new Vote.Refused(Duration.ofMillis(heldForMillis.get(node)), 1)
+              ? new Vote.Refused(Duration.ofMillis(heldForMillis.get(node)), 1, "")
               : new Vote.Granted(1));
     }
 
@@ -184,14 +184,14 @@ class ArithmeticTest {
   @Example
   void timeUntilQuorumFree_ofLocksThatDoNotExpire_isZero() {
     VoteTally tally = new VoteTally(new Quorum(3));
-    tally.record(0, new Vote.Refused(Duration.ofMillis(-1), 1));
-    tally.record(1, new Vote.Refused(Duration.ofMillis(500), 1));
+    tally.record(0, new Vote.Refused(Duration.ofMillis(-1), 1, ""));
+    tally.record(1, new Vote.Refused(Duration.ofMillis(500), 1, ""));
 
     assertThat(tally.timeUntilQuorumFree()).isZero();
   }
 
   private static Vote refusedFor(int holder) {
-    return new Vote.Refused(Duration.ofSeconds(1), holder);
+    return new Vote.Refused(Duration.ofSeconds(1), holder, "");
   }
 
   @Example

@@ -178,7 +178,7 @@ class VotePatternsTest {
   private static Vote vote(char record) {
     return switch (record) {
       case 'G' -> new Vote.Granted(1);
-      case 'R' -> new Vote.Refused(LEASE, 7);
+      case 'R' -> new Vote.Refused(LEASE, 7, "");
       default -> new Vote.Failed("timeout", false);
     };
   }
