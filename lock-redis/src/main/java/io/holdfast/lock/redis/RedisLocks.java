@@ -6,6 +6,7 @@ import io.holdfast.lock.engine.DefaultLockClient;
 import io.holdfast.lock.engine.SystemRuntime;
 import io.holdfast.lock.metrics.Instrumentation;
 import io.holdfast.lock.metrics.LockMeter;
+import io.holdfast.lock.redis.internal.connection.RedisAddress;
 import io.holdfast.lock.redis.internal.protocol.RedisBackend;
 import io.holdfast.lock.redis.internal.protocol.ReplicaAcknowledger;
 import io.holdfast.lock.redis.internal.script.MasterConnections;
@@ -19,13 +20,17 @@ import io.holdfast.lock.redis.internal.startup.Target;
 import io.holdfast.lock.spi.BackendException;
 import io.holdfast.lock.spi.ClientRuntime;
 import io.holdfast.lock.spi.Ports;
+import io.lettuce.core.AbstractRedisClient;
 import io.lettuce.core.RedisClient;
 import io.lettuce.core.RedisCredentialsProvider;
+import io.lettuce.core.RedisURI;
 import io.lettuce.core.SslOptions;
 import io.lettuce.core.cluster.RedisClusterClient;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.observation.ObservationRegistry;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -93,7 +98,13 @@ public final class RedisLocks {
     private static final int MAX_REPLICAS = 100;
     private static final Duration MAX_CONNECT_TIMEOUT = Duration.ofMinutes(10);
 
-    private final Target target = new Target();
+    // The text of each URI, because a parsed one is mutable and cannot be copied completely.
+    private final List<String> uris = new ArrayList<>();
+    private boolean isCluster;
+    private @Nullable RedisCredentialsProvider credentials;
+    private @Nullable RedisCredentialsProvider sentinelCredentials;
+    private @Nullable AbstractRedisClient client;
+    private String clientAddress = "the caller's Redis client";
     private SslOptions tls = SslOptions.create();
     private RedisIdentity identity = RedisIdentity.ofThisProcess();
     private Duration requestTimeout = DEFAULT_REQUEST_TIMEOUT;
@@ -118,7 +129,8 @@ public final class RedisLocks {
      *     repeating any part of the URI
      */
     public Builder uri(String uri) {
-      target.add(uri);
+      RedisAddress.parse(uri); // Throws if the URI is invalid.
+      uris.add(uri);
       return this;
     }
 
@@ -145,7 +157,7 @@ public final class RedisLocks {
      *     replaces the credentials of that client, for locks only
      */
     public Builder credentials(RedisCredentialsProvider credentials) {
-      target.credentials(credentials);
+      this.credentials = credentials;
       return this;
     }
 
@@ -156,13 +168,13 @@ public final class RedisLocks {
      * @param credentials the provider for all Sentinels in the URI
      */
     public Builder sentinelCredentials(RedisCredentialsProvider credentials) {
-      target.sentinelCredentials(credentials);
+      this.sentinelCredentials = credentials;
       return this;
     }
 
     /** Declares that the URIs are nodes of a Redis Cluster. */
     public Builder cluster() {
-      target.cluster();
+      isCluster = true;
       return this;
     }
 
@@ -178,7 +190,7 @@ public final class RedisLocks {
      * @param client a client that was created with a URI
      */
     public Builder client(RedisClient client) {
-      target.client(client);
+      this.client = client;
       return this;
     }
 
@@ -190,7 +202,7 @@ public final class RedisLocks {
      * @param client a client that was created with URIs
      */
     public Builder client(RedisClusterClient client) {
-      target.client(client);
+      this.client = client;
       return this;
     }
 
@@ -202,7 +214,10 @@ public final class RedisLocks {
      *     appear in logs
      */
     public Builder clientAddress(String address) {
-      target.clientAddress(address);
+      if (address.contains("@")) {
+        throw new IllegalArgumentException("clientAddress must not contain a user or password");
+      }
+      this.clientAddress = address;
       return this;
     }
 
@@ -369,7 +384,9 @@ public final class RedisLocks {
      *     #failFast(boolean)} is off
      */
     public LockClient connect() {
-      target.requireComplete();
+      List<RedisURI> parsed = uris.stream().map(RedisAddress::parse).toList();
+      Target target =
+          new Target(parsed, isCluster, credentials, sentinelCredentials, client, clientAddress);
       if (replicas != null && !defaults.retain().isZero()) {
         throw new IllegalStateException(
             "a lock that waits for replicas cannot be retained: remove awaitReplicas, or retain"
@@ -382,7 +399,7 @@ public final class RedisLocks {
       }
       BackendFactory backends =
           new BackendFactory(
-              target.copy(), tls, identity, requestTimeout, connectTimeout, hazards, replicas);
+              target, tls, identity, requestTimeout, connectTimeout, hazards, replicas);
       SystemRuntime runtime = SystemRuntime.start(identity.keyPrefix());
       try {
         return DefaultLockClient.create(

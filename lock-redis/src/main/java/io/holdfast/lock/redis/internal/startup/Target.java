@@ -10,7 +10,6 @@ import io.lettuce.core.RedisCredentialsProvider;
 import io.lettuce.core.RedisURI;
 import io.lettuce.core.cluster.RedisClusterClient;
 import io.netty.util.concurrent.FastThreadLocalThread;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -19,65 +18,25 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The Redis that the lock client connects to: addresses with credentials, or the application's own
- * Lettuce client. Set by {@link RedisLocks.Builder}; not thread-safe.
+ * Lettuce client. Created by {@link RedisLocks.Builder}.
+ *
+ * @param uris the URIs, or an empty list for the application's own client. Connecting changes them
+ * @param isCluster whether the URIs are nodes of one cluster
+ * @param clientAddress the address of the application's client, for messages
  */
 @SuppressWarnings("deprecation") // Lettuce 6 has only RedisCredentialsProvider.
-public final class Target {
+public record Target(
+    List<RedisURI> uris,
+    boolean isCluster,
+    @Nullable RedisCredentialsProvider credentials,
+    @Nullable RedisCredentialsProvider sentinelCredentials,
+    @Nullable AbstractRedisClient client,
+    String clientAddress) {
 
   private static final Logger LOG = LoggerFactory.getLogger(Target.class);
 
-  // The text of each URI, because a parsed one is mutable and cannot be copied completely.
-  private final List<String> texts = new ArrayList<>();
-  private final List<RedisURI> uris = new ArrayList<>();
-  private boolean isCluster;
-  private @Nullable RedisCredentialsProvider credentials;
-  private @Nullable RedisCredentialsProvider sentinelCredentials;
-  private @Nullable AbstractRedisClient client;
-  private String clientAddress = "the caller's Redis client";
-
-  public void add(String uri) {
-    uris.add(RedisAddress.parse(uri));
-    texts.add(uri);
-  }
-
-  /** Returns a copy that shares nothing mutable with this object. */
-  public Target copy() {
-    Target copy = new Target();
-    texts.forEach(copy::add);
-    copy.isCluster = isCluster;
-    copy.credentials = credentials;
-    copy.sentinelCredentials = sentinelCredentials;
-    copy.client = client;
-    copy.clientAddress = clientAddress;
-    return copy;
-  }
-
-  /** Declares that the URIs are nodes of one cluster. */
-  public void cluster() {
-    isCluster = true;
-  }
-
-  public void credentials(RedisCredentialsProvider provider) {
-    credentials = provider;
-  }
-
-  public void sentinelCredentials(RedisCredentialsProvider provider) {
-    sentinelCredentials = provider;
-  }
-
-  public void client(AbstractRedisClient own) {
-    client = own;
-  }
-
-  public void clientAddress(String address) {
-    if (address.contains("@")) {
-      throw new IllegalArgumentException("clientAddress must not contain a user or password");
-    }
-    clientAddress = address;
-  }
-
   /** Throws an exception if something is missing, or if settings contradict each other. */
-  public void requireComplete() {
+  public Target {
     if (uris.isEmpty() == (client == null)) {
       throw new IllegalStateException("give either a uri or a client");
     }
@@ -85,11 +44,6 @@ public final class Target {
       throw new IllegalStateException(
           "several URIs are nodes of one cluster: call cluster(), or give one uri");
     }
-  }
-
-  /** Returns the URIs, or an empty list for the application's own client. */
-  List<RedisURI> uris() {
-    return uris;
   }
 
   /** Returns the address for messages, without credentials. */
