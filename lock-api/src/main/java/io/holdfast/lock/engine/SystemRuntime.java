@@ -1,6 +1,5 @@
 package io.holdfast.lock.engine;
 
-import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.holdfast.lock.engine.runtime.CallbackExecutor;
 import io.holdfast.lock.engine.runtime.ComparedRecords;
 import io.holdfast.lock.engine.runtime.TimerQueue;
@@ -133,10 +132,8 @@ public class SystemRuntime implements ClientRuntime {
     private final Thread thread;
     private volatile boolean stopped;
 
-    @GuardedBy("this")
+    // Both are guarded by this.
     private @Nullable Runnable task;
-
-    @GuardedBy("this")
     private long dueAt;
 
     private TimerThread(ThreadFactory threads) {

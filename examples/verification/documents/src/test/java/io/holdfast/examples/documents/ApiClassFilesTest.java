@@ -6,13 +6,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks the class files that a user's compiler reads. */
 class ApiClassFilesTest {
 
-  /** With -Xlint, javac warns about an annotation with a value whose class it cannot find. */
+  /**
+   * With -Xlint, javac warns about an annotation with a value whose class it cannot find. It also
+   * reads private nested classes if a program imports all static members.
+   */
   @ParameterizedTest
   @ValueSource(strings = {"lock-api", "lock-redis", "lock-redlock", "lock-spring-boot-starter"})
   void classOfTheApi_hasNoGuardedByAnnotation(String module) {
@@ -26,7 +30,15 @@ class ApiClassFilesTest {
 
     assertThat(types)
         .isNotEmpty()
+        .flatMap(ApiClassFilesTest::withNestedClasses)
         .allSatisfy(type -> assertThat(hasGuardedBy(type)).as(type).isFalse());
+  }
+
+  private static List<String> withNestedClasses(String type) throws ClassNotFoundException {
+    Class<?> loaded = Class.forName(type, false, ApiClassFilesTest.class.getClassLoader());
+    return Stream.concat(Stream.of(loaded), Stream.of(loaded.getDeclaredClasses()))
+        .map(Class::getName)
+        .toList();
   }
 
   private static boolean hasGuardedBy(String type) throws IOException {
