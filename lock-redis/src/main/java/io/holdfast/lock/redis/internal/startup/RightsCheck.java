@@ -35,7 +35,7 @@ record RightsCheck(String address, List<String> reply) {
           null);
     }
     if (!allows("ZREM")) {
-      throw noLockWithout("ZREM");
+      throw noLockWithout("ZREM", "6.0");
     }
     return missing.isEmpty()
         ? List.of()
@@ -59,11 +59,15 @@ record RightsCheck(String address, List<String> reply) {
         .findFirst();
   }
 
-  /** Returns the exception for a refused command that nothing can replace. */
-  BackendException noLockWithout(String command) {
+  /**
+   * Returns the exception for a refused command that nothing can replace.
+   *
+   * @param version the oldest supported version of Redis on which locks would work
+   */
+  BackendException noLockWithout(String command, String version) {
     return BackendException.permanentFailure(
-        "%s cannot run %s in the scripts of locks, so no lock can be acquired (%s); use Redis 5 or later, or a service that allows it"
-            .formatted(address, command, refusalOf(command).orElseThrow()),
+        "%s cannot run %s in the scripts of locks, so no lock can be acquired (%s); use Redis %s or later, or a service that allows it"
+            .formatted(address, command, refusalOf(command).orElseThrow(), version),
         null);
   }
 

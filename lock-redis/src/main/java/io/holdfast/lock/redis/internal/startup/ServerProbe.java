@@ -82,7 +82,7 @@ record ServerProbe(ScriptExecutor redis, RedisKeys keys, String inbox) {
     ServerProfile found = new ServerProfile(rule, rights.allows("TIME"), deliversMessages);
     if (!found.hasTime()
         && join(new RestrictedExecutor(redis).run(Scripts.CLOCK, lock)) == REFUSED) {
-      throw rights.noLockWithout("TIME");
+      throw rights.noLockWithout("TIME", "6.2");
     }
     if (!found.equals(keys.profile())) {
       LOG.info("Adapting to the Redis at {}.{}", redis.address(), differences(found));

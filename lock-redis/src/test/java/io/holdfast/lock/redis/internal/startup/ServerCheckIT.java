@@ -38,7 +38,8 @@ class ServerCheckIT extends ServerFixture {
     assertThatThrownBy(RedisContract.patient().uri(old.uri())::connect)
         .isInstanceOf(BackendException.class)
         .hasMessageContaining("cannot run TIME in the scripts of locks, so no lock can be acquired")
-        .hasMessageContaining("(ERR This Redis command is not allowed from script)");
+        .hasMessageContaining("(ERR This Redis command is not allowed from script)")
+        .hasMessageContaining("use Redis 6.2 or later");
     assertThat(command("DBSIZE")).isEqualTo(":0\r\n");
   }
 

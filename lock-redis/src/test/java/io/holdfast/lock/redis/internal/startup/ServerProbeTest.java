@@ -170,6 +170,6 @@ class ServerProbeTest {
   void serverThatCannotWriteAfterReadingTheClock_isRefused() {
     rights = List.of("ZREM Write commands not allowed after non deterministic commands");
 
-    assertThatThrownBy(this::profile).hasMessageContaining("use Redis 5 or later");
+    assertThatThrownBy(this::profile).hasMessageContaining("use Redis 6.0 or later");
   }
 }
