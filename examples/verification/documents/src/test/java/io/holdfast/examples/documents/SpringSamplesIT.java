@@ -252,9 +252,10 @@ class SpringSamplesIT {
     List<Object> done = new ArrayList<>();
 
     SpringCode.transactionInsideALease(locks, transactions, done::add, 1);
+    SpringCode.transactionInsideALock(locks, transactions, done::add, 2);
     new RedissonCode(null, locks, (order, token) -> done.add(order)).ported(transactions);
 
-    assertThat(done).containsExactly(1L, "42");
+    assertThat(done).containsExactly(1L, 2L, "42");
   }
 
   @Test
