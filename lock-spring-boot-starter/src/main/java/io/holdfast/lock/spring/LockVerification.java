@@ -2,6 +2,7 @@ package io.holdfast.lock.spring;
 
 import io.holdfast.lock.LockClient;
 import io.holdfast.lock.spring.internal.call.GuardedManagers;
+import io.holdfast.lock.spring.internal.classpath.OptionalClasses;
 import io.holdfast.lock.spring.internal.job.JobBeans;
 import io.holdfast.lock.spring.internal.method.LifecycleCallbacks;
 import io.holdfast.lock.spring.internal.method.LockAnnotations;
@@ -275,18 +276,12 @@ public final class LockVerification
    * reflection, because only tests have Mockito.
    */
   private static boolean isMock(Object bean) {
-    ClassLoader loader = LockVerification.class.getClassLoader();
-    if (!ClassUtils.isPresent("org.mockito.Mockito", loader)) {
+    if (!OptionalClasses.isPresent("org.mockito.Mockito")) {
       return false;
     }
     Method detailsOf =
-        ClassUtils.getMethod(
-            ClassUtils.resolveClassName("org.mockito.Mockito", loader),
-            "mockingDetails",
-            Object.class);
-    Method isMock =
-        ClassUtils.getMethod(
-            ClassUtils.resolveClassName("org.mockito.MockingDetails", loader), "isMock");
+        OptionalClasses.method("org.mockito.Mockito", "mockingDetails", Object.class);
+    Method isMock = OptionalClasses.method("org.mockito.MockingDetails", "isMock");
     Object details = ReflectionUtils.invokeMethod(detailsOf, null, bean);
     return Boolean.TRUE.equals(ReflectionUtils.invokeMethod(isMock, details));
   }

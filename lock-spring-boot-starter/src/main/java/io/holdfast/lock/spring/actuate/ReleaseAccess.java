@@ -1,5 +1,6 @@
 package io.holdfast.lock.spring.actuate;
 
+import io.holdfast.lock.spring.internal.classpath.OptionalClasses;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -7,7 +8,6 @@ import org.springframework.beans.factory.BeanFactory;
 import org.springframework.boot.actuate.endpoint.Access;
 import org.springframework.boot.actuate.endpoint.EndpointAccessResolver;
 import org.springframework.core.env.Environment;
-import org.springframework.util.ClassUtils;
 
 /**
  * Whether the endpoint may release locks. Spring Boot decides it, also by switches that were set
@@ -32,7 +32,7 @@ final class ReleaseAccess {
   }
 
   boolean isOpen() {
-    return ClassUtils.isPresent(RESOLVER, ReleaseAccess.class.getClassLoader())
+    return OptionalClasses.isPresent(RESOLVER)
         ? Resolvers.permitAll(beans)
         : "unrestricted".equalsIgnoreCase(environment.getProperty(OWN_SWITCH, "").strip());
   }

@@ -1,5 +1,6 @@
 package io.holdfast.lock.spring.fencing;
 
+import io.holdfast.lock.spring.internal.classpath.OptionalClasses;
 import java.lang.reflect.Method;
 import java.util.Collection;
 import java.util.List;
@@ -13,7 +14,6 @@ import org.springframework.aot.hint.RuntimeHints;
 import org.springframework.aot.hint.RuntimeHintsRegistrar;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
-import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 
 /**
@@ -42,12 +42,12 @@ final class MyBatisCaches implements Caches {
   private static final String CONFIGURATION = "org.apache.ibatis.session.Configuration";
   private static final String ENVIRONMENT = "org.apache.ibatis.mapping.Environment";
 
-  private final Method getSqlSession = method(HOLDER, "getSqlSession");
-  private final Method clearCache = method(SESSION, "clearCache");
-  private final Method isCacheEnabled = method(CONFIGURATION, "isCacheEnabled");
-  private final Method getCacheNames = method(CONFIGURATION, "getCacheNames");
-  private final Method getEnvironment = method(CONFIGURATION, "getEnvironment");
-  private final Method getDataSource = method(ENVIRONMENT, "getDataSource");
+  private final Method getSqlSession = OptionalClasses.method(HOLDER, "getSqlSession");
+  private final Method clearCache = OptionalClasses.method(SESSION, "clearCache");
+  private final Method isCacheEnabled = OptionalClasses.method(CONFIGURATION, "isCacheEnabled");
+  private final Method getCacheNames = OptionalClasses.method(CONFIGURATION, "getCacheNames");
+  private final Method getEnvironment = OptionalClasses.method(CONFIGURATION, "getEnvironment");
+  private final Method getDataSource = OptionalClasses.method(ENVIRONMENT, "getDataSource");
 
   private final List<Object> configurations;
 
@@ -66,17 +66,12 @@ final class MyBatisCaches implements Caches {
 
   private static Stream<Object> configurationsOf(
       String type, ConfigurableListableBeanFactory beans, boolean isStarted) {
-    Method getConfiguration = method(type, "getConfiguration");
+    Method getConfiguration = OptionalClasses.method(type, "getConfiguration");
     return Stream.of(
             beans.getBeanNamesForType(getConfiguration.getDeclaringClass(), false, isStarted))
         .filter(name -> isStarted || beans.containsSingleton(name))
         .map(name -> ReflectionUtils.invokeMethod(getConfiguration, beans.getBean(name)))
         .filter(Objects::nonNull);
-  }
-
-  private static Method method(String type, String name) {
-    return ClassUtils.getMethod(
-        ClassUtils.resolveClassName(type, MyBatisCaches.class.getClassLoader()), name);
   }
 
   @Override

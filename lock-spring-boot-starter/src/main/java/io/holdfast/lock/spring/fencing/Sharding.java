@@ -1,9 +1,9 @@
 package io.holdfast.lock.spring.fencing;
 
+import io.holdfast.lock.spring.internal.classpath.OptionalClasses;
 import java.sql.Connection;
 import java.sql.SQLException;
 import org.jspecify.annotations.Nullable;
-import org.springframework.util.ClassUtils;
 
 /**
  * Recognizes connections that look like one database, but commit in several. The token's row can
@@ -12,14 +12,10 @@ import org.springframework.util.ClassUtils;
 final class Sharding {
 
   private static final @Nullable Class<?> SHARDING_SPHERE =
-      find("org.apache.shardingsphere.driver.jdbc.core.connection.ShardingSphereConnection");
+      OptionalClasses.find(
+          "org.apache.shardingsphere.driver.jdbc.core.connection.ShardingSphereConnection");
 
   private Sharding() {}
-
-  private static @Nullable Class<?> find(String name) {
-    ClassLoader loader = Sharding.class.getClassLoader();
-    return ClassUtils.isPresent(name, loader) ? ClassUtils.resolveClassName(name, loader) : null;
-  }
 
   static void warnOf(Connection connection, Caller caller) throws SQLException {
     if ((SHARDING_SPHERE != null && connection.isWrapperFor(SHARDING_SPHERE))

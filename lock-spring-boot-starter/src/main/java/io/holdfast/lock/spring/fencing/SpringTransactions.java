@@ -1,23 +1,19 @@
 package io.holdfast.lock.spring.fencing;
 
+import io.holdfast.lock.spring.internal.classpath.OptionalClasses;
+import io.holdfast.lock.spring.internal.method.DeclaredTransaction;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
-import org.springframework.util.ClassUtils;
 
 /** The transaction that Spring has bound to this thread. Without spring-tx there is none. */
 final class SpringTransactions {
 
-  static final boolean ARE_AVAILABLE =
-      isPresent("org.springframework.transaction.TransactionManager");
+  static final boolean ARE_AVAILABLE = DeclaredTransaction.IS_SUPPORTED;
   static final boolean HAS_MYBATIS =
       ARE_AVAILABLE
-          && isPresent("org.apache.ibatis.session.SqlSession")
-          && isPresent("org.mybatis.spring.SqlSessionHolder");
+          && OptionalClasses.isPresent("org.apache.ibatis.session.SqlSession")
+          && OptionalClasses.isPresent("org.mybatis.spring.SqlSessionHolder");
 
   private SpringTransactions() {}
-
-  private static boolean isPresent(String type) {
-    return ClassUtils.isPresent(type, SpringTransactions.class.getClassLoader());
-  }
 
   static boolean isActive() {
     return ARE_AVAILABLE && TransactionSynchronizationManager.isActualTransactionActive();

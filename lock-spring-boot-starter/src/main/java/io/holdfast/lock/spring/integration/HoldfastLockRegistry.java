@@ -3,6 +3,7 @@ package io.holdfast.lock.spring.integration;
 import io.holdfast.lock.LockClient;
 import io.holdfast.lock.LockOptions;
 import io.holdfast.lock.engine.locks.LockNames;
+import io.holdfast.lock.spring.internal.classpath.OptionalClasses;
 import java.time.Duration;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -13,7 +14,6 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.springframework.integration.support.locks.ExpirableLockRegistry;
 import org.springframework.integration.support.locks.RenewableLockRegistry;
 import org.springframework.scheduling.TaskScheduler;
-import org.springframework.util.ClassUtils;
 
 /**
  * A Spring Integration lock registry that uses the locks of a {@link LockClient}, for Spring
@@ -39,8 +39,7 @@ public final class HoldfastLockRegistry implements ExpirableLockRegistry, Renewa
   static final String DISTRIBUTED_LOCK =
       "org.springframework.integration.support.locks.DistributedLock";
 
-  private static final boolean HAS_DISTRIBUTED_LOCK =
-      ClassUtils.isPresent(DISTRIBUTED_LOCK, HoldfastLockRegistry.class.getClassLoader());
+  private static final boolean HAS_DISTRIBUTED_LOCK = OptionalClasses.isPresent(DISTRIBUTED_LOCK);
 
   /** The number of unused locks to keep, so that a registry with ever new keys does not grow. */
   private static final int MAX_UNUSED_LOCKS = 100_000;

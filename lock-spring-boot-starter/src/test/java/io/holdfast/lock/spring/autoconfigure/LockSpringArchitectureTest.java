@@ -43,20 +43,24 @@ class LockSpringArchitectureTest {
           .definedBy("..internal.connection")
           .layer("settings")
           .definedBy("..internal.settings")
+          .layer("classpath")
+          .definedBy("..internal.classpath")
+          .whereLayer("classpath")
+          .mayNotAccessAnyLayer()
           .whereLayer("settings")
           .mayNotAccessAnyLayer()
           .whereLayer("job")
-          .mayOnlyAccessLayers("call", "method")
+          .mayOnlyAccessLayers("call", "method", "classpath")
           .whereLayer("call")
-          .mayOnlyAccessLayers("mistakes", "transaction", "method")
+          .mayOnlyAccessLayers("mistakes", "transaction", "method", "classpath")
           .whereLayer("mistakes")
           .mayOnlyAccessLayers("transaction", "bytecode", "method")
           .whereLayer("transaction")
-          .mayNotAccessAnyLayer()
+          .mayOnlyAccessLayers("classpath")
           .whereLayer("bytecode")
           .mayOnlyAccessLayers("method")
           .whereLayer("method")
-          .mayNotAccessAnyLayer()
+          .mayOnlyAccessLayers("classpath")
           .whereLayer("lifecycle")
           .mayNotAccessAnyLayer()
           .whereLayer("connection")
@@ -106,6 +110,7 @@ class LockSpringArchitectureTest {
           .that()
           .resideInAnyPackage(
               "io.holdfast.lock.spring",
+              "..internal.classpath",
               "..internal.method",
               "..internal.bytecode",
               "..internal.transaction",

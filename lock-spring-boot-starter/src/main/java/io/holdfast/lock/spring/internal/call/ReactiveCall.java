@@ -2,6 +2,7 @@ package io.holdfast.lock.spring.internal.call;
 
 import io.holdfast.lock.LockException;
 import io.holdfast.lock.reactive.ReactiveResource;
+import io.holdfast.lock.spring.internal.classpath.OptionalClasses;
 import io.holdfast.lock.spring.internal.method.DeferredWork;
 import io.holdfast.lock.spring.internal.method.ExecutionModel;
 import io.holdfast.lock.spring.internal.method.LockOperation;
@@ -17,7 +18,6 @@ import org.jspecify.annotations.Nullable;
 import org.reactivestreams.Publisher;
 import org.springframework.aop.ProxyMethodInvocation;
 import org.springframework.core.ReactiveAdapter;
-import org.springframework.util.ClassUtils;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.publisher.Operators;
@@ -33,12 +33,10 @@ import reactor.util.context.ContextView;
 final class ReactiveCall {
 
   static final boolean HAS_TRANSACTIONS =
-      ClassUtils.isPresent(
-          "org.springframework.transaction.reactive.TransactionSynchronizationManager",
-          ReactiveCall.class.getClassLoader());
+      OptionalClasses.isPresent(
+          "org.springframework.transaction.reactive.TransactionSynchronizationManager");
 
-  private static final boolean HAS_COROUTINES =
-      ClassUtils.isPresent("kotlinx.coroutines.Job", ReactiveCall.class.getClassLoader());
+  private static final boolean HAS_COROUTINES = OptionalClasses.isPresent("kotlinx.coroutines.Job");
 
   private final LockOperation operation;
   private final ProxyMethodInvocation call;

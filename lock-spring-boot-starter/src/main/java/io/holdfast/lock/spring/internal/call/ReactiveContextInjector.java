@@ -1,10 +1,10 @@
 package io.holdfast.lock.spring.internal.call;
 
+import io.holdfast.lock.spring.internal.classpath.OptionalClasses;
 import kotlin.coroutines.CoroutineContext;
 import kotlinx.coroutines.reactive.ContextInjector;
 import kotlinx.coroutines.reactor.ReactorContext;
 import org.reactivestreams.Publisher;
-import org.springframework.util.ClassUtils;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
@@ -17,9 +17,7 @@ import reactor.core.publisher.Mono;
 public final class ReactiveContextInjector implements ContextInjector {
 
   private static final boolean HAS_REACTOR_CONTEXT =
-      ClassUtils.isPresent(
-          "kotlinx.coroutines.reactor.ReactorContext",
-          ReactiveContextInjector.class.getClassLoader());
+      OptionalClasses.isPresent("kotlinx.coroutines.reactor.ReactorContext");
 
   @Override
   public <T> Publisher<T> injectCoroutineContext(Publisher<T> publisher, CoroutineContext context) {

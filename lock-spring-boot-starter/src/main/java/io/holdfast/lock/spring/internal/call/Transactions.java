@@ -1,12 +1,12 @@
 package io.holdfast.lock.spring.internal.call;
 
+import io.holdfast.lock.spring.internal.classpath.OptionalClasses;
 import io.holdfast.lock.spring.internal.mistakes.ReleaseCheck;
 import io.holdfast.lock.spring.internal.transaction.TransactionRecord;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.BiConsumer;
-import org.springframework.util.ClassUtils;
 
 /** The transactions of a thread or reactive context, and the leases that they hold. */
 public interface Transactions {
@@ -47,9 +47,8 @@ public interface Transactions {
    * Returns the transactions of the current thread at each call. Without spring-tx there are none.
    */
   static Transactions ofThreads() {
-    return ClassUtils.isPresent(
-            "org.springframework.transaction.support.TransactionSynchronizationManager",
-            Transactions.class.getClassLoader())
+    return OptionalClasses.isPresent(
+            "org.springframework.transaction.support.TransactionSynchronizationManager")
         ? new ThreadTransactions()
         : new Inactive(List.of());
   }

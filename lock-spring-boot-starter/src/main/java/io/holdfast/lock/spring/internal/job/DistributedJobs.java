@@ -6,6 +6,7 @@ import io.holdfast.lock.spi.BlockingWait;
 import io.holdfast.lock.spring.DistributedJob;
 import io.holdfast.lock.spring.LockKind;
 import io.holdfast.lock.spring.internal.call.LockInterceptor;
+import io.holdfast.lock.spring.internal.classpath.OptionalClasses;
 import io.holdfast.lock.spring.internal.job.JobSchedule.Interval;
 import io.holdfast.lock.spring.internal.method.LockOperation;
 import io.holdfast.lock.spring.internal.method.LockedMethod;
@@ -37,7 +38,6 @@ import org.springframework.context.event.ContextRefreshedEvent;
 import org.springframework.scheduling.TaskScheduler;
 import org.springframework.scheduling.annotation.SchedulingConfigurer;
 import org.springframework.scheduling.config.ScheduledTaskRegistrar;
-import org.springframework.util.ClassUtils;
 
 /**
  * The methods of one application that are annotated with {@link DistributedJob}. Checks them at
@@ -147,8 +147,7 @@ public final class DistributedJobs
           name);
     }
     if (job.isEnabled()
-        && ClassUtils.isPresent(
-            "io.micrometer.core.instrument.MeterRegistry", getClass().getClassLoader())
+        && OptionalClasses.isPresent("io.micrometer.core.instrument.MeterRegistry")
         && metered.add(job)) {
       JobMeters.register(job, beans);
     }

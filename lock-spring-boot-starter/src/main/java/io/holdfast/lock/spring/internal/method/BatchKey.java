@@ -1,5 +1,6 @@
 package io.holdfast.lock.spring.internal.method;
 
+import io.holdfast.lock.spring.internal.classpath.OptionalClasses;
 import java.util.List;
 
 /**
@@ -15,11 +16,11 @@ public record BatchKey(LockedMethod method, String part, Class<?> type, String p
 
   // Not every Iterable: a Path, a JSON node or a tuple is a good key as a whole.
   private static final List<Class<?>> CHUNKS =
-      DeferredWork.present(
+      OptionalClasses.findAll(
           "org.springframework.batch.item.Chunk",
           "org.springframework.batch.infrastructure.item.Chunk");
   private static final List<Class<?>> PAGES =
-      DeferredWork.present("org.springframework.data.domain.Slice");
+      OptionalClasses.findAll("org.springframework.data.domain.Slice");
 
   /** Reports the value if it is a chunk of Spring Batch, or a page or slice of Spring Data. */
   static void check(Iterable<?> value, KeyPart part, LockedMethod method) {

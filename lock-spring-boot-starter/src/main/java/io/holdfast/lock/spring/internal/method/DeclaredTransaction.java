@@ -1,10 +1,10 @@
 package io.holdfast.lock.spring.internal.method;
 
+import io.holdfast.lock.spring.internal.classpath.OptionalClasses;
 import java.util.Objects;
 import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.annotation.AnnotationTransactionAttributeSource;
 import org.springframework.transaction.interceptor.TransactionAttribute;
-import org.springframework.util.ClassUtils;
 
 /**
  * What {@code @Transactional} declares for a locked method. All is false or empty without it.
@@ -21,9 +21,7 @@ public record DeclaredTransaction(
 
   /** Whether the application has spring-tx. */
   public static final boolean IS_SUPPORTED =
-      ClassUtils.isPresent(
-          "org.springframework.transaction.TransactionManager",
-          DeclaredTransaction.class.getClassLoader());
+      OptionalClasses.isPresent("org.springframework.transaction.TransactionManager");
 
   static DeclaredTransaction of(LockedMethod locked) {
     return IS_SUPPORTED ? Reader.read(locked) : NONE;

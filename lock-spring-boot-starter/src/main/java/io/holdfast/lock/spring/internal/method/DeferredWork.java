@@ -1,5 +1,6 @@
 package io.holdfast.lock.spring.internal.method;
 
+import io.holdfast.lock.spring.internal.classpath.OptionalClasses;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
@@ -12,12 +13,10 @@ import java.util.concurrent.Future;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.BaseStream;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.core.ReactiveAdapter;
 import org.springframework.core.ReactiveAdapterRegistry;
 import org.springframework.core.ResolvableType;
-import org.springframework.util.ClassUtils;
 
 /**
  * The types whose work goes on, or only begins, after a method has returned an object of them. The
@@ -29,7 +28,7 @@ public final class DeferredWork {
    * What Spring MVC completes: the types of its return value handlers, and functional endpoints.
    */
   private static final List<Class<?>> OF_WEB_REQUESTS =
-      present(
+      OptionalClasses.findAll(
           "org.springframework.web.context.request.async.DeferredResult",
           "org.springframework.web.context.request.async.WebAsyncTask",
           "org.springframework.web.servlet.mvc.method.annotation.ResponseBodyEmitter",
@@ -38,7 +37,7 @@ public final class DeferredWork {
 
   /** What contains its elements when it is returned. */
   private static final List<Class<?>> CONTAINERS =
-      present(
+      OptionalClasses.findAll(
           Optional.class.getName(),
           Iterable.class.getName(),
           Map.class.getName(),
@@ -49,14 +48,14 @@ public final class DeferredWork {
       Set.of(Callable.class, Supplier.class, Runnable.class);
 
   private static final List<Class<?>> OF_KOTLIN =
-      present("kotlin.sequences.Sequence", "kotlin.jvm.functions.Function0");
+      OptionalClasses.findAll("kotlin.sequences.Sequence", "kotlin.jvm.functions.Function0");
 
   /** The result of a gRPC method with a stream of requests, which gRPC calls for each request. */
   static final String GRPC_OBSERVER = "io.grpc.stub.StreamObserver";
 
   /** The asynchronous results of other libraries, whose end Holdfast does not await. */
   private static final List<Class<?>> UNSUPPORTED =
-      present(
+      OptionalClasses.findAll(
           GRPC_OBSERVER,
           "scala.concurrent.Future",
           "kotlinx.coroutines.Job",
@@ -77,14 +76,6 @@ public final class DeferredWork {
           "monix.eval.Task");
 
   private DeferredWork() {}
-
-  static List<Class<?>> present(String... names) {
-    ClassLoader loader = DeferredWork.class.getClassLoader();
-    return Stream.of(names)
-        .filter(name -> ClassUtils.isPresent(name, loader))
-        .<Class<?>>map(name -> ClassUtils.resolveClassName(name, loader))
-        .toList();
-  }
 
   static boolean isOneOf(List<Class<?>> types, Class<?> type) {
     return types.stream().anyMatch(each -> each.isAssignableFrom(type));

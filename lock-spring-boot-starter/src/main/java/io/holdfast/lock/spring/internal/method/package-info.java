@@ -1,6 +1,6 @@
 /**
  * What is parsed once for each annotated method. Acquires no lock, and uses no other internal
- * package.
+ * package except {@code classpath}.
  *
  * <p>Begin with {@code LockOperation}, the immutable result. {@code LockOperationSource} caches it,
  * {@code LockAnnotations} finds the annotations that apply, and {@code LockAnnotationParser}

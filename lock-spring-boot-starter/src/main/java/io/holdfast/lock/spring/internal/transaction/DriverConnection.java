@@ -1,14 +1,13 @@
 package io.holdfast.lock.spring.internal.transaction;
 
+import io.holdfast.lock.spring.internal.classpath.OptionalClasses;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.List;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.jdbc.datasource.ConnectionProxy;
-import org.springframework.util.ClassUtils;
 
 /**
  * The state of a connection that JDBC does not show. The drivers of MySQL, MariaDB and PostgreSQL
@@ -29,20 +28,15 @@ public record DriverConnection(Connection connection) {
     UNKNOWN
   }
 
-  private static final ClassLoader LOADER = DriverConnection.class.getClassLoader();
-
   private static final boolean HAS_SPRING_JDBC =
-      ClassUtils.isPresent("org.springframework.jdbc.datasource.ConnectionProxy", LOADER);
+      OptionalClasses.isPresent("org.springframework.jdbc.datasource.ConnectionProxy");
 
   /** Many wrappers return themselves for {@code Connection}, but not for these types. */
   private static final List<Class<?>> DRIVER_TYPES =
-      Stream.of(
-              "com.mysql.cj.jdbc.JdbcConnection",
-              "org.mariadb.jdbc.Connection",
-              "org.postgresql.core.BaseConnection")
-          .filter(type -> ClassUtils.isPresent(type, LOADER))
-          .<Class<?>>map(type -> ClassUtils.resolveClassName(type, LOADER))
-          .toList();
+      OptionalClasses.findAll(
+          "com.mysql.cj.jdbc.JdbcConnection",
+          "org.mariadb.jdbc.Connection",
+          "org.postgresql.core.BaseConnection");
 
   /** The flag SERVER_STATUS_IN_TRANS of the MySQL protocol. */
   private static final int IN_TRANSACTION = 1;

@@ -1,5 +1,6 @@
 package io.holdfast.lock.spring.internal.transaction;
 
+import io.holdfast.lock.spring.internal.classpath.OptionalClasses;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -15,7 +16,6 @@ import org.springframework.jdbc.datasource.SimpleConnectionHandle;
 import org.springframework.transaction.TransactionExecution;
 import org.springframework.transaction.support.DefaultTransactionStatus;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
-import org.springframework.util.ClassUtils;
 
 /**
  * Finds the open JDBC connections that Spring has bound to this thread. Opens no connection,
@@ -32,18 +32,14 @@ public final class OpenConnections {
   public record Bound(Object source, DriverConnection driver) {}
 
   private static final boolean HAS_JDBC =
-      isPresent("org.springframework.jdbc.datasource.ConnectionHolder");
+      OptionalClasses.isPresent("org.springframework.jdbc.datasource.ConnectionHolder");
 
   /** Whether {@link JpaSession} can be loaded. */
   public static final boolean HAS_JPA =
-      isPresent("jakarta.persistence.EntityManager")
-          && isPresent("org.springframework.orm.jpa.EntityManagerHolder");
+      OptionalClasses.isPresent("jakarta.persistence.EntityManager")
+          && OptionalClasses.isPresent("org.springframework.orm.jpa.EntityManagerHolder");
 
   private OpenConnections() {}
-
-  private static boolean isPresent(String type) {
-    return ClassUtils.isPresent(type, OpenConnections.class.getClassLoader());
-  }
 
   /**
    * Returns the thread's connection to a database, with its proxies; null if there is none. If a
