@@ -25,13 +25,13 @@ sealed interface KeyPart {
    * @throws IllegalArgumentException if a value has no text, or its text would not be the same for
    *     two objects that mean the same thing
    */
-  List<String> texts(KeyEvaluationContext context, LockedMethod method);
+  List<String> texts(KeyEvaluationContext context);
 
   /** Constant text. */
   record Text(String text) implements KeyPart {
 
     @Override
-    public List<String> texts(KeyEvaluationContext context, LockedMethod method) {
+    public List<String> texts(KeyEvaluationContext context) {
       return List.of(text);
     }
   }
@@ -40,7 +40,7 @@ sealed interface KeyPart {
   record Argument(int index, String variable) implements KeyPart {
 
     @Override
-    public List<String> texts(KeyEvaluationContext context, LockedMethod method) {
+    public List<String> texts(KeyEvaluationContext context) {
       return textsOf(context.argument(index), this, context);
     }
 
@@ -54,8 +54,8 @@ sealed interface KeyPart {
   record Computed(SpelExpression expression) implements KeyPart {
 
     @Override
-    public List<String> texts(KeyEvaluationContext context, LockedMethod method) {
-      Object value = evaluate(() -> expression.getValue(context), this, method);
+    public List<String> texts(KeyEvaluationContext context) {
+      Object value = evaluate(() -> expression.getValue(context), this, context);
       // The arguments together make one key, unlike the elements of another array.
       return context.isAllArguments(value)
           ? List.of(digest(Collections.singletonList(value), this, context))
@@ -72,16 +72,16 @@ sealed interface KeyPart {
   record Digest(SpelNode call) implements KeyPart {
 
     @Override
-    public List<String> texts(KeyEvaluationContext context, LockedMethod method) {
+    public List<String> texts(KeyEvaluationContext context) {
       List<Object> values = new ArrayList<>();
       for (int i = 0; i < call.getChildCount(); i++) {
         SpelNode argument = call.getChild(i);
         Object value =
-            evaluate(() -> argument.getValue(new ExpressionState(context)), this, method);
+            evaluate(() -> argument.getValue(new ExpressionState(context)), this, context);
         Object content = value instanceof byte[] ? value : contentOf(value);
         if (content == null
             || (content instanceof CharSequence text && text.toString().isBlank())) {
-          throw withoutText(content == null, argument.toStringAST() + " in " + this, method);
+          throw withoutText(content == null, argument.toStringAST() + " in " + this, context);
         }
         if (argument instanceof OpPlus) {
           stable(content.toString(), content, this, context);
@@ -98,13 +98,13 @@ sealed interface KeyPart {
   }
 
   private static @Nullable Object evaluate(
-      Supplier<@Nullable Object> expression, KeyPart part, LockedMethod method) {
+      Supplier<@Nullable Object> expression, KeyPart part, KeyEvaluationContext context) {
     try {
       return expression.get();
     } catch (EvaluationException e) {
       throw new IllegalArgumentException(
           "%s of the lock key of %s cannot be evaluated: %s"
-              .formatted(part, method, e.getMessage()),
+              .formatted(part, context.method(), e.getMessage()),
           e);
     }
   }
@@ -155,16 +155,16 @@ sealed interface KeyPart {
   private static String text(@Nullable Object value, KeyPart part, KeyEvaluationContext context) {
     String text = value == null ? null : value.toString();
     if (value == null || text == null || text.isBlank()) {
-      throw withoutText(text == null, part.toString(), context.method());
+      throw withoutText(text == null, part.toString(), context);
     }
     return stable(text, value, part, context);
   }
 
   private static IllegalArgumentException withoutText(
-      boolean isNull, String part, LockedMethod method) {
+      boolean isNull, String part, KeyEvaluationContext context) {
     return new IllegalArgumentException(
         "%s of the lock key of %s is %s, so all such calls would share one lock"
-            .formatted(part, method, isNull ? "null" : "blank"));
+            .formatted(part, context.method(), isNull ? "null" : "blank"));
   }
 
   private static String stable(

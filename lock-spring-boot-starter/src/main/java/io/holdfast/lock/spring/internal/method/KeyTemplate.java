@@ -20,18 +20,10 @@ import org.springframework.expression.spel.standard.SpelExpressionParser;
  * A parsed key of an annotation: text, and parts that depend on the arguments of a call. SpEL is
  * used only if a part is more than a plain argument. Immutable.
  */
-final class KeyTemplate {
+record KeyTemplate(List<KeyPart> parts) {
 
   private static final List<String> BUILT_IN_VARIABLES = List.of("this", "root");
   private static final Pattern ARGUMENT = Pattern.compile("#\\{#(?!this}|root})(\\w+)}");
-
-  private final LockedMethod method;
-  private final List<KeyPart> parts;
-
-  private KeyTemplate(LockedMethod method, List<KeyPart> parts) {
-    this.method = method;
-    this.parts = parts;
-  }
 
   /**
    * Parses a template.
@@ -53,7 +45,7 @@ final class KeyTemplate {
               ? "Write #{%s}".formatted(source)
               : "Make it part of the name, or write #{...} around what differs");
     }
-    return new KeyTemplate(method, List.copyOf(parts));
+    return new KeyTemplate(List.copyOf(parts));
   }
 
   /**
@@ -174,9 +166,9 @@ final class KeyTemplate {
    *     toString()}
    */
   List<String> evaluate(KeyEvaluationContext context) {
-    List<String> keys = parts.get(0).texts(context, method);
+    List<String> keys = parts.get(0).texts(context);
     for (KeyPart part : parts.subList(1, parts.size())) {
-      List<String> texts = part.texts(context, method);
+      List<String> texts = part.texts(context);
       keys = keys.stream().flatMap(key -> texts.stream().map(key::concat)).toList();
     }
     return keys;
