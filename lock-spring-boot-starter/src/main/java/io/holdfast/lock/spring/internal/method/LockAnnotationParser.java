@@ -89,7 +89,7 @@ public final class LockAnnotationParser {
     return new LockOperation(
         locked,
         text("client", declared.client(), locked),
-        LockNameResolver.parse(names, locked, beans),
+        new LockNameResolver(names, locked, beans),
         declared.kind(),
         declared.permits(),
         options,

@@ -54,24 +54,29 @@ public final class LockNameResolver {
 
   private final LockedMethod method;
   private final List<Source> sources;
-  private final List<Names> declared;
-  private final Map<String, Integer> variables;
-  private final StandardEvaluationContext shared;
+  private final List<Names> declared = new ArrayList<>();
+  private final Map<String, Integer> variables = new HashMap<>();
+  private final StandardEvaluationContext shared = new StandardEvaluationContext();
 
   /** The names of all calls; empty if there is a key. */
   private final List<String> constant;
 
-  private LockNameResolver(
-      LockedMethod method,
-      List<Source> sources,
-      List<Names> declared,
-      Map<String, Integer> variables,
-      StandardEvaluationContext shared) {
+  /**
+   * Parses the keys.
+   *
+   * @param sources one for each annotation of the method
+   * @param method the method whose arguments the keys use
+   * @param beans resolves {@code @bean} in a key
+   */
+  LockNameResolver(List<Source> sources, LockedMethod method, BeanFactory beans) {
     this.method = method;
     this.sources = sources;
-    this.declared = declared;
-    this.variables = variables;
-    this.shared = shared;
+    for (Source source : sources) {
+      List<KeyTemplate> keys =
+          source.keys().stream().map(key -> KeyTemplate.parse(key, method, variables)).toList();
+      declared.add(new Names(source.name(), keys));
+    }
+    shared.setBeanResolver(new BeanFactoryResolver(beans));
     this.constant =
         declared.stream().allMatch(each -> each.keys().isEmpty())
             ? declared.stream().map(Names::name).distinct().toList()
@@ -86,29 +91,6 @@ public final class LockNameResolver {
   /** Returns one pattern for each key, and for each annotation without a key. */
   public List<NamePattern> patterns() {
     return sources.stream().flatMap(Source::patterns).toList();
-  }
-
-  /**
-   * Parses the keys.
-   *
-   * @param sources one for each annotation of the method
-   * @param method the method whose arguments the keys use
-   * @param beans resolves {@code @bean} in a key
-   */
-  static LockNameResolver parse(List<Source> sources, LockedMethod method, BeanFactory beans) {
-    Map<String, Integer> variables = new HashMap<>();
-    List<Names> declared = new ArrayList<>();
-    for (Source source : sources) {
-      List<KeyTemplate> keys = new ArrayList<>();
-      for (String key : source.keys()) {
-        keys.add(KeyTemplate.parse(key, method, variables));
-      }
-      declared.add(new Names(source.name(), List.copyOf(keys)));
-    }
-    StandardEvaluationContext shared = new StandardEvaluationContext();
-    shared.setBeanResolver(new BeanFactoryResolver(beans));
-    return new LockNameResolver(
-        method, sources, List.copyOf(declared), Map.copyOf(variables), shared);
   }
 
   /**
