@@ -12,8 +12,10 @@ import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.BeanFactory;
 
 /** What happens if a call does not get its lock. */
-sealed interface FailureAction
-    permits FailureAction.Throw, FailureAction.Skip, FallbackMethod, FailureAction.CallHandler {
+@FunctionalInterface
+interface FailureAction {
+
+  Logger LOG = LoggerFactory.getLogger(FailureAction.class);
 
   /**
    * Returns the result of the call, in the return type of its method.
@@ -33,7 +35,10 @@ sealed interface FailureAction
   static FailureAction of(
       OnFailure policy, DistributedLock declared, LockedMethod locked, BeanFactory beans) {
     return switch (policy) {
-      case THROW -> new Throw();
+      case THROW ->
+          (call, proxy, failure) -> {
+            throw failure;
+          };
       case SKIP -> skip(locked);
       case FALLBACK -> fallback(declared, locked, beans);
     };
@@ -46,13 +51,17 @@ sealed interface FailureAction
           "it returns %s, which has no empty value for a skipped call".formatted(type),
           "Return Optional or a nullable type, or do not use SKIP");
     }
-    return new Skip(locked);
+    return (call, proxy, failure) -> {
+      LOG.debug("Skipped {}: {}", locked, failure.getMessage()); // It names lock and holder.
+      return ExecutionModel.empty(call.method().getReturnType());
+    };
   }
 
   private static FailureAction fallback(
       DistributedLock declared, LockedMethod locked, BeanFactory beans) {
     boolean named = !declared.fallback().isEmpty();
-    boolean typed = declared.handler() != LockFailureHandler.class;
+    Class<? extends LockFailureHandler> handler = declared.handler();
+    boolean typed = handler != LockFailureHandler.class;
     if (named == typed) {
       throw locked.invalid(
           named ? "it has both a fallback and a handler" : "it has no fallback and no handler",
@@ -60,43 +69,6 @@ sealed interface FailureAction
     }
     return named
         ? FallbackMethod.find(declared.fallback(), locked)
-        : new CallHandler(beans, declared.handler());
-  }
-
-  /** Throws the failure. */
-  record Throw() implements FailureAction {
-
-    @Override
-    public Object apply(LockedCall call, Object proxy, LockException failure) {
-      throw failure;
-    }
-  }
-
-  /** Returns an empty result. */
-  record Skip(LockedMethod method) implements FailureAction {
-
-    private static final Logger LOG = LoggerFactory.getLogger(FailureAction.class);
-
-    @Override
-    public @Nullable Object apply(LockedCall call, Object proxy, LockException failure) {
-      LOG.debug("Skipped {}: {}", method, failure.getMessage()); // It names lock and holder.
-      return ExecutionModel.empty(call.method().getReturnType());
-    }
-  }
-
-  /**
-   * Calls a bean.
-   *
-   * @param beans finds the bean when it is first needed
-   * @param type the type of the bean
-   */
-  record CallHandler(BeanFactory beans, Class<? extends LockFailureHandler> type)
-      implements FailureAction {
-
-    @Override
-    public @Nullable Object apply(LockedCall call, Object proxy, LockException failure)
-        throws Exception {
-      return beans.getBean(type).answer(call, failure);
-    }
+        : (call, proxy, failure) -> beans.getBean(handler).answer(call, failure);
   }
 }
