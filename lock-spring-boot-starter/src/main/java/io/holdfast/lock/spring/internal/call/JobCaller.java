@@ -1,6 +1,5 @@
 package io.holdfast.lock.spring.internal.call;
 
-import io.holdfast.lock.spring.internal.method.ExecutionModel;
 import io.holdfast.lock.spring.internal.method.LockOperation;
 import io.holdfast.lock.spring.internal.method.LockedMethod;
 import java.lang.StackWalker.StackFrame;
@@ -48,19 +47,13 @@ public enum JobCaller {
       }
       if (caller.equals(LISTENER)) {
         // The method of a publisher has returned when the listener subscribes to it.
-        return isOf(job.method(), invoked) || isPublisher(job) ? EVENT : OTHER;
+        return isOf(job.method(), invoked) || job.executionModel().isPublisher() ? EVENT : OTHER;
       }
       if (caller.equals(TRIGGERED_TASK) || frames.get(i).getMethodName().equals("runAndReset")) {
         return REPEATING_TASK;
       }
     }
     return OTHER;
-  }
-
-  /** Returns whether the job runs when something subscribes, which the stack shows less well. */
-  public static boolean isPublisher(LockOperation job) {
-    return job.executionModel() == ExecutionModel.REACTIVE
-        || job.executionModel() == ExecutionModel.COROUTINE;
   }
 
   private static boolean isOf(LockedMethod job, StackFrame frame) {

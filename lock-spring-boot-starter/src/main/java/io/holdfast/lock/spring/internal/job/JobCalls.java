@@ -87,8 +87,9 @@ final class JobCalls implements ScheduledCall.Source {
     return null;
   }
 
+  /** The stack does not show who has called a publisher. */
   private boolean isCalledByAnotherScheduledMethod() {
-    return !JobCaller.isPublisher(job.declared())
+    return !job.declared().executionModel().isPublisher()
         && JobCaller.of(job.declared()) == JobCaller.SCHEDULED_METHOD;
   }
 

@@ -113,6 +113,11 @@ public enum ExecutionModel {
     }
   }
 
+  /** Returns whether the method runs when something subscribes, not when it is called. */
+  public boolean isPublisher() {
+    return this == REACTIVE || this == COROUTINE;
+  }
+
   /** Returns whether a skipped call can return an empty result of this type. */
   public static boolean canBeEmpty(Class<?> type) {
     return !type.isPrimitive() || type == void.class;

@@ -67,7 +67,7 @@ public final class LockAnnotationParser {
           "it sets interruptOnLoss, but its work runs on other threads",
           "Remove it, and call LockAssert.assertHeld() within the work");
     }
-    Duration minHold = duration("minHold", declared.minHold(), Duration.ZERO, locked);
+    Duration minHold = duration("minHold", declared.minHold(), locked);
     LockOptions options =
         options(
             declared,
@@ -116,6 +116,11 @@ public final class LockAnnotationParser {
     return values.length == 0 ? otherwise : values[0];
   }
 
+  private static boolean isAsync(LockedMethod locked) {
+    return AnnotatedElementUtils.hasAnnotation(locked.method(), Async.class)
+        || AnnotatedElementUtils.hasAnnotation(locked.type(), Async.class);
+  }
+
   private static boolean hasCron(LockedMethod locked) {
     return locked.schedules().stream().anyMatch(schedule -> !schedule.cron().isEmpty());
   }
@@ -145,8 +150,7 @@ public final class LockAnnotationParser {
           "it also has @DistributedLock, but a job has a lock of its own",
           "Remove that annotation, or move it to a method of another bean that the job calls");
     }
-    if (AnnotatedElementUtils.hasAnnotation(job.method(), Async.class)
-        || AnnotatedElementUtils.hasAnnotation(job.type(), Async.class)) {
+    if (isAsync(job)) {
       throw job.invalid(
           "it is @Async, so its scheduled calls cannot be told from direct ones",
           "Remove @Async. For more threads, set spring.task.scheduling.pool.size, or name a"
@@ -238,9 +242,7 @@ public final class LockAnnotationParser {
           "it is fenced, but several calls can hold its %s lock at once".formatted(declared.kind()),
           "Set fenced = false, or use a MUTEX or a WRITE lock");
     }
-    if (fenced
-        && (executionModel == ExecutionModel.REACTIVE
-            || executionModel == ExecutionModel.COROUTINE)) {
+    if (fenced && executionModel.isPublisher()) {
       throw locked.invalid(
           "it is fenced, but reactive: only JDBC transactions on the calling thread check the"
               + " token",
@@ -258,9 +260,7 @@ public final class LockAnnotationParser {
   private static boolean continuesElsewhere(ExecutionModel executionModel, LockedMethod locked) {
     Class<?> returned = locked.returnType();
     return switch (executionModel) {
-      case COMPLETION_STAGE ->
-          !AnnotatedElementUtils.hasAnnotation(locked.method(), Async.class)
-              && !AnnotatedElementUtils.hasAnnotation(locked.type(), Async.class);
+      case COMPLETION_STAGE -> !isAsync(locked);
       case WEB_REQUEST ->
           !Callable.class.isAssignableFrom(returned)
               && !returned.getSimpleName().matches("WebAsyncTask|StreamingResponseBody");
@@ -315,17 +315,16 @@ public final class LockAnnotationParser {
       return;
     }
     try {
-      option.accept(duration(attribute, source, Duration.ZERO, locked));
+      option.accept(duration(attribute, source, locked));
     } catch (IllegalArgumentException e) {
       throw locked.invalid(String.valueOf(e.getMessage()), "Choose a value within the limits");
     }
   }
 
-  private Duration duration(
-      String attribute, String source, Duration otherwise, LockedMethod locked) {
+  private Duration duration(String attribute, String source, LockedMethod locked) {
     String text = text(attribute, source, locked);
     if (text.isBlank()) {
-      return otherwise;
+      return Duration.ZERO;
     }
     try {
       Duration parsed = DurationStyle.detectAndParse(text);

@@ -92,7 +92,7 @@ public final class LockOperationSource {
       ReflectionUtils.doWithMethods(
           ClassUtils.getUserClass(type),
           method -> {
-            LockOperation operation = method.isBridge() ? null : operationFor(method, type);
+            LockOperation operation = operationFor(method, type);
             if (operation != null) {
               found.add(operation);
             }
