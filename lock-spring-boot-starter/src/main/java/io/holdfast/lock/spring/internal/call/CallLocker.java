@@ -5,6 +5,7 @@ import io.holdfast.lock.LockClient;
 import io.holdfast.lock.LockTimeoutException;
 import io.holdfast.lock.LockUnavailableException;
 import io.holdfast.lock.engine.locks.Holders;
+import io.holdfast.lock.engine.runtime.Engine;
 import io.holdfast.lock.spi.BackendException;
 import io.holdfast.lock.spring.internal.method.LockOperation;
 import io.holdfast.lock.spring.internal.method.LockedMethod;
@@ -154,7 +155,7 @@ public final class CallLocker {
           .exceptionallyCompose(
               failure -> {
                 SharedLease.leaveAll(leases);
-                Throwable cause = withoutWrapper(failure);
+                Throwable cause = Engine.unwrap(failure);
                 return CompletableFuture.failedStage(
                     cause instanceof LockTimeoutException timeout
                         ? explained(timeout, heldAround(outer, transactions.kept()))
@@ -187,7 +188,7 @@ public final class CallLocker {
                 return shared.granted(lease);
               }
               shared.exit();
-              throw new CompletionException(withoutWrapper(failure));
+              throw new CompletionException(Engine.unwrap(failure));
             });
   }
 
@@ -221,11 +222,6 @@ public final class CallLocker {
     if (overlapping.add(operation.method())) {
       LOG.warn(OVERLAP, operation.method());
     }
-  }
-
-  public static Throwable withoutWrapper(Throwable failure) {
-    Throwable cause = failure instanceof CompletionException ? failure.getCause() : null;
-    return cause == null ? failure : cause;
   }
 
   /**

@@ -1,6 +1,7 @@
 package io.holdfast.lock.spring.internal.call;
 
 import io.holdfast.lock.LockException;
+import io.holdfast.lock.engine.runtime.Engine;
 import io.holdfast.lock.reactive.ReactiveResource;
 import io.holdfast.lock.spring.internal.classpath.OptionalClasses;
 import io.holdfast.lock.spring.internal.method.DeferredWork;
@@ -165,7 +166,7 @@ final class ReactiveCall {
               turn.started.complete(null);
               if (failure != null) {
                 turn.ended.complete(null);
-                turn.opened.completeExceptionally(CallLocker.withoutWrapper(failure));
+                turn.opened.completeExceptionally(Engine.unwrap(failure));
               } else if (!turn.opened.complete(lease)) {
                 SharedLease.leaveAll(lease.leases()).thenRun(() -> turn.ended.complete(null));
               }

@@ -1,6 +1,7 @@
 package io.holdfast.lock.spring.internal.call;
 
 import io.holdfast.lock.LockException;
+import io.holdfast.lock.engine.runtime.Engine;
 import io.holdfast.lock.spring.LockKind;
 import io.holdfast.lock.spring.internal.method.LockOperation;
 import java.time.Duration;
@@ -136,7 +137,7 @@ final class ReactiveTurn {
         .whenComplete(
             (lease, failure) ->
                 refusal =
-                    failure != null && CallLocker.withoutWrapper(failure) instanceof LockException e
+                    failure != null && Engine.unwrap(failure) instanceof LockException e
                         ? new Refusal(this, since, e)
                         : null);
   }

@@ -7,6 +7,7 @@ import io.holdfast.lock.LockTimeoutException;
 import io.holdfast.lock.LockUnavailableException;
 import io.holdfast.lock.engine.lease.GrantedLease;
 import io.holdfast.lock.engine.locks.JobRecords;
+import io.holdfast.lock.engine.runtime.Engine;
 import io.holdfast.lock.spi.BackendException;
 import io.holdfast.lock.spi.BlockingWait;
 import io.holdfast.lock.spi.JobReply;
@@ -414,7 +415,7 @@ final class Job {
       onFailure.run();
     }
     counts.merge(result, 1L, Long::sum);
-    String exception = failure == null ? "" : unwrap(failure).getClass().getName();
+    String exception = failure == null ? "" : Engine.unwrap(failure).getClass().getName();
     return retried(
             () -> recordEnd(records, tick, result, exception),
             call.leases().get(0).lease(),
@@ -426,7 +427,7 @@ final class Job {
                       + " off. {}",
                   name,
                   result,
-                  unwrap(cause).getMessage());
+                  Engine.unwrap(cause).getMessage());
               return null;
             });
   }
@@ -452,7 +453,7 @@ final class Job {
         .exceptionallyCompose(
             failure -> {
               CompletableFuture<@Nullable Void> paused = new CompletableFuture<>();
-              if (isPermanent(unwrap(failure))
+              if (isPermanent(Engine.unwrap(failure))
                   || nanoTime() - deadlineNanos >= 0
                   || locker.isStopping()
                   || !GrantedLease.schedule(lease, END_PAUSE, () -> paused.complete(null))) {
@@ -472,7 +473,8 @@ final class Job {
         .thenApply(this::report)
         .exceptionally(
             failure ->
-                new JobReport(name, schedules, null, null, lastSkip, unwrap(failure).getMessage()));
+                new JobReport(
+                    name, schedules, null, null, lastSkip, Engine.unwrap(failure).getMessage()));
   }
 
   private JobReport report(JobReply reply) {
@@ -550,9 +552,5 @@ final class Job {
     } catch (CompletionException e) {
       throw e.getCause() instanceof RuntimeException cause ? cause : e;
     }
-  }
-
-  static Throwable unwrap(Throwable failure) {
-    return CallLocker.withoutWrapper(failure);
   }
 }

@@ -4,6 +4,7 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.holdfast.lock.LockException;
 import io.holdfast.lock.LockTimeoutException;
 import io.holdfast.lock.LockUnavailableException;
+import io.holdfast.lock.engine.runtime.Engine;
 import io.holdfast.lock.spi.JobReply;
 import io.holdfast.lock.spring.internal.call.CallLease;
 import io.holdfast.lock.spring.internal.call.Transactions;
@@ -250,7 +251,7 @@ final class JobTimer {
       tick = retry.tick;
     }
     if (failure != null
-        && Job.unwrap(failure) instanceof LockUnavailableException unavailable
+        && Engine.unwrap(failure) instanceof LockUnavailableException unavailable
         && !Job.isPermanent(unavailable)) {
       retry(job, tick, unavailable);
     } else if (last instanceof LockTimeoutException
@@ -285,7 +286,7 @@ final class JobTimer {
                         (reply, failure) -> {
                           if (failure == null) {
                             onReadAtStart(job, first, reply);
-                          } else if (!Job.isPermanent(Job.unwrap(failure))) {
+                          } else if (!Job.isPermanent(Engine.unwrap(failure))) {
                             checkAtStart(job, first, SLOW_PAUSE_MILLIS);
                           }
                         }))
