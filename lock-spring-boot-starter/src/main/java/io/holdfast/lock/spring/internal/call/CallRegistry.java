@@ -9,7 +9,6 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeoutException;
 import org.slf4j.Logger;
@@ -155,10 +154,7 @@ public final class CallRegistry {
           "The shutdown waits for calls with these locks: {}", Holders.summary(lockNames(awaited)));
     }
     try {
-      BlockingWait.join(
-          CompletableFuture.allOf(
-              awaited.stream().map(SharedLease::exited).toArray(CompletableFuture[]::new)),
-          limit);
+      BlockingWait.join(SharedLease.allOf(awaited.stream(), SharedLease::exited), limit);
       return true;
     } catch (TimeoutException e) {
       return false;
@@ -173,10 +169,6 @@ public final class CallRegistry {
 
   /** Releases the locks of all calls that still run, each after the rest of its minimum time. */
   public void releaseAll() {
-    BlockingWait.join(
-        CompletableFuture.allOf(
-            calls.stream()
-                .map(call -> call.releaseAsync().toCompletableFuture())
-                .toArray(CompletableFuture[]::new)));
+    BlockingWait.join(SharedLease.allOf(calls.stream(), SharedLease::releaseAsync));
   }
 }

@@ -4,8 +4,8 @@ import io.holdfast.lock.Lease;
 import io.holdfast.lock.engine.lease.GrantedLease;
 import io.holdfast.lock.spi.BlockingWait;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -55,11 +55,8 @@ final class FailedCalls {
   /** Hands the locks over to Redis, where they stay for the rest of their minimum time. */
   void close() {
     closed = true;
-    BlockingWait.join(
-        CompletableFuture.allOf(
-            kept.values().stream()
-                .filter(failed -> kept.remove(failed.request(), failed))
-                .map(failed -> failed.releaseAsync().toCompletableFuture())
-                .toArray(CompletableFuture[]::new)));
+    Stream<SharedLease> removed =
+        kept.values().stream().filter(failed -> kept.remove(failed.request(), failed));
+    BlockingWait.join(SharedLease.allOf(removed, SharedLease::releaseAsync));
   }
 }

@@ -18,6 +18,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -278,9 +280,16 @@ public final class SharedLease {
 
   /** Removes a user from each of the leases. The stage never fails. */
   static CompletionStage<?> leaveAll(List<SharedLease> leases) {
+    return allOf(leases.stream(), SharedLease::leaveAsync);
+  }
+
+  /** Starts an action for each lease. The future completes when all actions have completed. */
+  static CompletableFuture<Void> allOf(
+      Stream<SharedLease> leases, Function<SharedLease, CompletionStage<?>> action) {
     return CompletableFuture.allOf(
-        leases.stream()
-            .map(shared -> shared.leaveAsync().toCompletableFuture())
+        leases
+            .map(action)
+            .map(CompletionStage::toCompletableFuture)
             .toArray(CompletableFuture[]::new));
   }
 
