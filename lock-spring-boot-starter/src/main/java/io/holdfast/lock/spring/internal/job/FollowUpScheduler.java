@@ -11,6 +11,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.scheduling.TaskScheduler;
@@ -72,11 +73,11 @@ final class FollowUpScheduler {
   }
 
   /**
-   * Returns a task that is not scheduled yet.
+   * Returns a task that is not scheduled yet. Both callbacks receive that task.
    *
    * @param onRejected runs instead of the action if the scheduler does not accept the task
    */
-  Task newTask(Runnable action, Runnable onRejected) {
+  Task newTask(Consumer<Task> action, Consumer<Task> onRejected) {
     return new Task(action, onRejected);
   }
 
@@ -89,14 +90,14 @@ final class FollowUpScheduler {
   /** An action that runs at most once. */
   final class Task {
 
-    private final Runnable action;
-    private final Runnable onRejected;
+    private final Consumer<Task> action;
+    private final Consumer<Task> onRejected;
     private final AtomicBoolean mayRun = new AtomicBoolean(true);
 
     /** Completes when the task has run or is cancelled, with whether to interrupt it. */
     private final CompletableFuture<Boolean> ended = new CompletableFuture<>();
 
-    private Task(Runnable action, Runnable onRejected) {
+    private Task(Consumer<Task> action, Consumer<Task> onRejected) {
       this.action = action;
       this.onRejected = onRejected;
     }
@@ -139,13 +140,13 @@ final class FollowUpScheduler {
 
     private void reject() {
       ended.complete(false);
-      onRejected.run();
+      onRejected.accept(this);
     }
 
     private void run() {
       try {
         if (mayRun.getAndSet(false)) {
-          action.run();
+          action.accept(this);
         }
       } finally {
         ended.complete(false);

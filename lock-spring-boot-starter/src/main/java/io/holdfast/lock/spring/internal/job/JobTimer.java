@@ -8,6 +8,7 @@ import io.holdfast.lock.engine.runtime.Engine;
 import io.holdfast.lock.spi.JobReply;
 import io.holdfast.lock.spring.internal.call.CallLease;
 import io.holdfast.lock.spring.internal.call.Transactions;
+import io.holdfast.lock.spring.internal.job.FollowUpScheduler.Task;
 import io.holdfast.lock.spring.internal.job.JobRecord.FollowUp;
 import io.holdfast.lock.spring.internal.job.JobReport.Skip;
 import io.holdfast.lock.spring.internal.job.JobSchedule.Cron;
@@ -59,7 +60,7 @@ final class JobTimer {
   private volatile @Nullable Future<?> regular;
 
   @GuardedBy("this")
-  private @Nullable Step pending;
+  private @Nullable Task pending;
 
   @GuardedBy("this")
   private @Nullable Retry retry;
@@ -151,7 +152,7 @@ final class JobTimer {
 
   /** Leaves a regular call to a pending retry, if there is one, and drops any other follow-up. */
   private boolean joinRetry(Job job, JobTick tick) {
-    Step dropped;
+    Task dropped;
     synchronized (this) {
       if (retry != null && pending != null) {
         if (retry.isReported) {
@@ -168,7 +169,7 @@ final class JobTimer {
       retry = null;
     }
     if (dropped != null) {
-      dropped.cancel();
+      dropped.cancel(/* mayInterrupt= */ false);
     }
     return false;
   }
@@ -179,7 +180,8 @@ final class JobTimer {
             ? after
             : after.followUp(calls.incrementAndGet(), followUp.scheduledMillis());
     // Redis's time is rounded down.
-    follow(step -> callIfPending(step, tick)).scheduleCall(tick, followUp.waitMillis() + 1);
+    follow(step -> callIfPending(step, tick))
+        .scheduleCall(tick.schedule(), followUp.waitMillis() + 1);
   }
 
   /**
@@ -187,7 +189,7 @@ final class JobTimer {
    *
    * @param planned null for the call that is being retried
    */
-  private void callIfPending(Step step, @Nullable JobTick planned) {
+  private void callIfPending(Task step, @Nullable JobTick planned) {
     JobTick tick;
     synchronized (this) {
       if (pending != step) {
@@ -226,19 +228,19 @@ final class JobTimer {
     }
     if (isOver) {
       // As a task, so that an exception reaches the scheduler's error handler.
-      new Step(step -> job.giveUp(failure, tick)).schedule(0);
+      newStep(step -> job.giveUp(failure, tick)).schedule(0);
     }
     if (!isLast) {
       follow(step -> read(step, job, failure)).schedule(pauseMillis);
     }
   }
 
-  private void read(Step step, Job job, @Nullable LockException last) {
+  private void read(Task step, Job job, @Nullable LockException last) {
     job.read().whenComplete((reply, failure) -> onRead(step, job, last, reply, failure));
   }
 
   private void onRead(
-      Step step,
+      Task step,
       Job job,
       @Nullable LockException last,
       @Nullable JobReply reply,
@@ -259,7 +261,7 @@ final class JobTimer {
         && job.isBlocked(tick, reply)) {
       retry(job, tick, last);
     } else {
-      follow(next -> callIfPending(next, null)).scheduleCall(tick, 0);
+      follow(next -> callIfPending(next, null)).scheduleCall(tick.schedule(), 0);
     }
   }
 
@@ -279,7 +281,7 @@ final class JobTimer {
   }
 
   private void checkAtStart(Job job, JobTick first, long waitMillis) {
-    new Step(
+    newStep(
             step ->
                 job.read()
                     .whenComplete(
@@ -318,46 +320,26 @@ final class JobTimer {
   // ---- tasks for the scheduler
 
   /** Replaces the pending follow-up with a step that is not scheduled yet. */
-  private synchronized Step follow(Consumer<Step> action) {
-    Step step = new Step(action);
-    pending = step;
-    return step;
+  private synchronized Task follow(Consumer<Task> action) {
+    pending = newStep(action);
+    return pending;
   }
 
-  /** An action of this timer, which the scheduler runs once. */
-  private final class Step {
+  /** Returns a step of this timer, which the scheduler runs once. */
+  private Task newStep(Consumer<Task> action) {
+    Consumer<Task> ifActive =
+        step -> {
+          if (isActive()) {
+            action.accept(step);
+          }
+        };
+    return scheduler.newTask(ifActive, this::onRejected);
+  }
 
-    private final FollowUpScheduler.Task once;
-
-    Step(Consumer<Step> action) {
-      Runnable ifActive =
-          () -> {
-            if (isActive()) {
-              action.accept(this);
-            }
-          };
-      this.once = scheduler.newTask(ifActive, this::onRejected);
-    }
-
-    void schedule(long waitMillis) {
-      once.schedule(waitMillis);
-    }
-
-    void scheduleCall(JobTick tick, long waitMillis) {
-      once.scheduleCall(tick.schedule(), waitMillis);
-    }
-
-    void cancel() {
-      once.cancel(/* mayInterrupt= */ false);
-    }
-
-    /** Otherwise all regular calls would be left to a retry that never comes. */
-    private void onRejected() {
-      synchronized (JobTimer.this) {
-        if (pending == this) {
-          pending = null;
-        }
-      }
+  /** Otherwise all regular calls would be left to a retry that never comes. */
+  private synchronized void onRejected(Task step) {
+    if (pending == step) {
+      pending = null;
     }
   }
 }
