@@ -38,15 +38,6 @@ record JobTask(Runnable runnable, Supplier<List<Job>> candidates, boolean isName
     return new Unnamed(this, action);
   }
 
-  private boolean isLongLived() {
-    return runnable instanceof SchedulingAwareRunnable aware && aware.isLongLived();
-  }
-
-  /** Returns the scheduler that {@code @Scheduled} names. */
-  private @Nullable String qualifier() {
-    return runnable instanceof SchedulingAwareRunnable aware ? aware.getQualifier() : null;
-  }
-
   @Override
   public String toString() {
     return runnable.toString();
@@ -87,12 +78,13 @@ record JobTask(Runnable runnable, Supplier<List<Job>> candidates, boolean isName
 
     @Override
     public boolean isLongLived() {
-      return task.isLongLived();
+      return task.runnable instanceof SchedulingAwareRunnable aware && aware.isLongLived();
     }
 
+    /** Returns the scheduler that {@code @Scheduled} names. */
     @Override
     public @Nullable String getQualifier() {
-      return task.qualifier();
+      return task.runnable instanceof SchedulingAwareRunnable aware ? aware.getQualifier() : null;
     }
 
     @Override
