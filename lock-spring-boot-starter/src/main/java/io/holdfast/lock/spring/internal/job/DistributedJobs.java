@@ -47,8 +47,7 @@ import org.springframework.scheduling.config.ScheduledTaskRegistrar;
 public final class DistributedJobs
     implements SchedulingConfigurer, ApplicationListener<ApplicationContextEvent> {
 
-  private static final Logger LOG =
-      LoggerFactory.getLogger("io.holdfast.lock.spring.DistributedJob");
+  private static final Logger LOG = LoggerFactory.getLogger(DistributedJob.class);
 
   private final ConfigurableListableBeanFactory beans;
 

@@ -1,5 +1,6 @@
 package io.holdfast.lock.spring.internal.job;
 
+import io.holdfast.lock.spring.DistributedJob;
 import io.holdfast.lock.spring.internal.job.JobSchedule.Interval;
 import java.time.Clock;
 import java.time.Duration;
@@ -32,8 +33,7 @@ import org.springframework.scheduling.TaskScheduler;
  */
 final class FollowUpScheduler {
 
-  private static final Logger LOG =
-      LoggerFactory.getLogger("io.holdfast.lock.spring.DistributedJob");
+  private static final Logger LOG = LoggerFactory.getLogger(DistributedJob.class);
 
   /** A cancelled task can stay in the executor's queue for this long. */
   private static final Duration PERIOD = Duration.ofMinutes(1);

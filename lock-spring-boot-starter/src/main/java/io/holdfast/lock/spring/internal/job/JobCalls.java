@@ -1,5 +1,6 @@
 package io.holdfast.lock.spring.internal.job;
 
+import io.holdfast.lock.spring.DistributedJob;
 import io.holdfast.lock.spring.internal.call.CallLease;
 import io.holdfast.lock.spring.internal.call.JobCaller;
 import io.holdfast.lock.spring.internal.call.ScheduledCall;
@@ -21,8 +22,7 @@ import org.springframework.core.annotation.AnnotatedElementUtils;
  */
 final class JobCalls implements ScheduledCall.Source {
 
-  private static final Logger LOG =
-      LoggerFactory.getLogger("io.holdfast.lock.spring.DistributedJob");
+  private static final Logger LOG = LoggerFactory.getLogger(DistributedJob.class);
 
   /** Limits the calls that are kept while advice holds them all back. */
   private static final int MAX_EXPECTED = 16;

@@ -1,6 +1,7 @@
 package io.holdfast.lock.spring.internal.job;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.holdfast.lock.spring.DistributedJob;
 import io.holdfast.lock.spring.internal.job.JobRecord.Run;
 import io.holdfast.lock.spring.internal.job.JobSchedule.Cron;
 import io.holdfast.lock.spring.internal.job.JobSchedule.Interval;
@@ -17,8 +18,7 @@ import org.slf4j.LoggerFactory;
  */
 final class JobWarnings {
 
-  private static final Logger LOG =
-      LoggerFactory.getLogger("io.holdfast.lock.spring.DistributedJob");
+  private static final Logger LOG = LoggerFactory.getLogger(DistributedJob.class);
 
   /** A job with a shorter period would be overdue after every garbage collection. */
   private static final long MIN_OVERDUE_MILLIS = 1_000;
