@@ -169,12 +169,14 @@ final class FencedConnection {
   private abstract class Handler implements InvocationHandler {
 
     final Object delegate;
+    final Class<?> jdbcType;
     // The last result of unwrap that has a proxy, and the object behind it.
     private @Nullable Object lastProxy;
     private @Nullable Object lastUnwrapped;
 
-    Handler(Object delegate) {
+    Handler(Object delegate, Class<?> jdbcType) {
       this.delegate = delegate;
+      this.jdbcType = jdbcType;
     }
 
     /** Returns the handler for the driver's own object behind this one. */
@@ -218,15 +220,13 @@ final class FencedConnection {
     final @Nullable Object forward(Invocation call) throws SQLException {
       Method method = call.method();
       if (!isJdbc(method.getDeclaringClass())
-          && !ClassUtils.hasMethod(jdbcType(), method)
+          && !ClassUtils.hasMethod(jdbcType, method)
           && !ReflectionUtils.isObjectMethod(method)
           && !target.isClosed()) {
         session.beforeDriverAccess(caller());
       }
       return call.on(delegate);
     }
-
-    abstract Class<?> jdbcType();
 
     private @Nullable Object unwrap(Invocation call, Class<?> type) throws SQLException {
       if (type == WrappedConnection.class) {
@@ -294,7 +294,7 @@ final class FencedConnection {
       if (Proxy.isProxyClass(type)) {
         return withDriverInterfaces();
       }
-      if (!canSubclass(type, jdbcType())) {
+      if (!canSubclass(type, jdbcType)) {
         return unprotected();
       }
       try {
@@ -365,7 +365,7 @@ final class FencedConnection {
   private final class ConnectionHandler extends Handler {
 
     ConnectionHandler(Object connection) {
-      super(connection);
+      super(connection, Connection.class);
     }
 
     FencedConnection connection() {
@@ -375,11 +375,6 @@ final class FencedConnection {
     @Override
     Handler of(Object unwrapped) {
       return new ConnectionHandler(unwrapped);
-    }
-
-    @Override
-    Class<?> jdbcType() {
-      return Connection.class;
     }
 
     @Override
@@ -452,7 +447,7 @@ final class FencedConnection {
     private @Nullable SQLWarning warnings;
 
     StatementHandler(Object statement, String text, boolean isUpdatable) {
-      super(statement);
+      super(statement, CallableStatement.class);
       this.text = text;
       this.isUpdatable = isUpdatable;
     }
@@ -460,11 +455,6 @@ final class FencedConnection {
     @Override
     Handler of(Object unwrapped) {
       return new StatementHandler(unwrapped, text, isUpdatable);
-    }
-
-    @Override
-    Class<?> jdbcType() {
-      return CallableStatement.class;
     }
 
     @Override
@@ -557,24 +547,17 @@ final class FencedConnection {
   /** A result set or the metadata, from which the connection can be reached. */
   private final class ResultHandler extends Handler {
 
-    private final Class<?> type;
     // The proxy of the statement that has produced it, if the caller has created that.
     private final @Nullable Object statement;
 
     ResultHandler(Object result, Class<?> type, @Nullable Object statement) {
-      super(result);
-      this.type = type;
+      super(result, type);
       this.statement = statement;
     }
 
     @Override
     Handler of(Object unwrapped) {
-      return new ResultHandler(unwrapped, type, statement);
-    }
-
-    @Override
-    Class<?> jdbcType() {
-      return type;
+      return new ResultHandler(unwrapped, jdbcType, statement);
     }
 
     @Override
