@@ -3,7 +3,10 @@ package io.holdfast.lock.spring.internal.mistakes;
 import io.holdfast.lock.spring.internal.method.BatchKey;
 import io.holdfast.lock.spring.internal.method.LockedMethod;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.springframework.boot.ApplicationRunner;
 import org.springframework.boot.CommandLineRunner;
 
@@ -40,8 +43,20 @@ public final class UnlockedWork {
         || CALLBACKS.stream().anyMatch(callback -> callback.isAssignableFrom(type));
   }
 
-  /** Warns of a key that names one lock for a whole batch. */
-  public static void warnOf(BatchKey key, Mistakes mistakes) {
+  /**
+   * Returns the receiver of keys that name one lock for a whole batch. Each call with such a key
+   * reports it, so the receiver words the warning only once for each method.
+   */
+  public static Consumer<BatchKey> batchKeyWarning(Supplier<Mistakes> mistakes) {
+    Set<LockedMethod> warned = ConcurrentHashMap.newKeySet();
+    return key -> {
+      if (warned.add(key.method())) {
+        warnOf(key, mistakes.get());
+      }
+    };
+  }
+
+  private static void warnOf(BatchKey key, Mistakes mistakes) {
     String items = key.part().substring(0, key.part().length() - 1) + "." + key.property();
     String problem =
         "%s of the lock key of %s is a %s, whose whole text names one lock, so calls that share an item do not exclude each other"

@@ -1,0 +1,43 @@
+package io.holdfast.lock.spring.internal.mistakes;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.holdfast.lock.spring.MistakePolicy;
+import io.holdfast.lock.spring.internal.method.BatchKey;
+import io.holdfast.lock.spring.internal.method.LockedMethod;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.Test;
+import org.springframework.util.ClassUtils;
+
+class UnlockedWorkTest {
+
+  @Test
+  void batchKeyWarning_forRepeatedCalls_createsOneFindingForEachMethod() {
+    Mistakes mistakes = new Mistakes(MistakePolicy.WARN, List.of());
+    AtomicInteger reports = new AtomicInteger();
+    Consumer<BatchKey> warning =
+        UnlockedWork.batchKeyWarning(
+            () -> {
+              reports.incrementAndGet();
+              return mistakes;
+            });
+
+    for (String name : List.of("run", "run", "start", "run", "start")) {
+      LockedMethod method =
+          new LockedMethod(
+              Thread.class,
+              ClassUtils.getMethod(Thread.class, name, new Class<?>[0]),
+              null,
+              warning);
+      warning.accept(new BatchKey(method, "#{#page}", Iterable.class, "content"));
+    }
+
+    assertThat(reports).hasValue(2);
+    assertThat(mistakes.findings())
+        .extracting(Finding::id)
+        .containsExactly(
+            "batch-as-key:java.lang.Thread.run", "batch-as-key:java.lang.Thread.start");
+  }
+}
