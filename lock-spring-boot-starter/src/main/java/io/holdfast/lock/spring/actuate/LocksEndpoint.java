@@ -93,9 +93,9 @@ final class LocksEndpoint {
     String lockName = nameIn(name);
     LocksDescriptor here = locks();
     List<LeaseDescriptor> held =
-        here.held().stream().filter(lease -> lease.isOf(lockName)).toList();
+        here.held().stream().filter(lease -> lease.lock().equals(lockName)).toList();
     List<WaitersDescriptor> waiting =
-        here.waiting().stream().filter(one -> one.isFor(lockName)).toList();
+        here.waiting().stream().filter(one -> one.lock().equals(lockName)).toList();
     try {
       RedisDescriptor found = RedisDescriptor.of(inspect(lockName));
       return new MutexDescriptor(lockName, held, waiting, found, null);
@@ -171,10 +171,6 @@ final class LocksEndpoint {
       return new LeaseDescriptor(
           lease.lockName(), lease.fencingToken(), lease.state(), lease.heldFor(), lease.validity());
     }
-
-    boolean isOf(String lockName) {
-      return lock.equals(lockName);
-    }
   }
 
   /**
@@ -188,10 +184,6 @@ final class LocksEndpoint {
 
     static WaitersDescriptor of(LocalWaiters waiting) {
       return new WaitersDescriptor(waiting.lockName(), waiting.count(), waiting.longestWait());
-    }
-
-    boolean isFor(String lockName) {
-      return lock.equals(lockName);
     }
   }
 
