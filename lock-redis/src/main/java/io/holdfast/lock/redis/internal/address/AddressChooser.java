@@ -59,14 +59,8 @@ public final class AddressChooser {
             all ->
                 AddressRace.run(
                     all, next -> next.equals(lastGood) ? early : connect.apply(next), time))
-        .whenComplete(
-            (connected, failure) -> {
-              if (failure == null) {
-                result.complete(null);
-              } else {
-                result.completeExceptionally(failure);
-              }
-            });
+        .thenApply(result::complete)
+        .exceptionally(result::completeExceptionally);
     return result;
   }
 

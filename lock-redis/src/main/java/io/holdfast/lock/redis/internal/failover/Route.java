@@ -179,19 +179,12 @@ public interface Route extends AutoCloseable {
   }
 
   private static <T> CompletionStage<T> onThread(Supplier<T> connect) {
-    CompletableFuture<T> connected = new CompletableFuture<>();
-    Thread thread =
-        new Thread(
-            () -> {
-              try {
-                connected.complete(connect.get());
-              } catch (RuntimeException | Error e) {
-                connected.completeExceptionally(e);
-              }
-            },
-            "lock-connect");
-    thread.setDaemon(true);
-    thread.start();
-    return connected;
+    return CompletableFuture.supplyAsync(
+        connect,
+        task -> {
+          Thread thread = new Thread(task, "lock-connect");
+          thread.setDaemon(true);
+          thread.start();
+        });
   }
 }
