@@ -1,14 +1,11 @@
 package io.holdfast.lock.redis.internal.address;
 
+import static io.holdfast.lock.redis.testing.LoopbackHosts.listing;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.netty.resolver.AddressResolver;
 import io.netty.resolver.AddressResolverGroup;
-import io.netty.resolver.InetNameResolver;
 import io.netty.resolver.NoopAddressResolverGroup;
-import io.netty.util.concurrent.EventExecutor;
 import io.netty.util.concurrent.ImmediateEventExecutor;
-import io.netty.util.concurrent.Promise;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;
@@ -26,25 +23,6 @@ class HostLookupTest {
         .join();
   }
 
-  private static AddressResolverGroup<?> listing(List<InetAddress> all) {
-    return new AddressResolverGroup<InetSocketAddress>() {
-      @Override
-      protected AddressResolver<InetSocketAddress> newResolver(EventExecutor executor) {
-        return new InetNameResolver(executor) {
-          @Override
-          protected void doResolve(String name, Promise<InetAddress> address) {
-            address.setSuccess(LOOPBACK);
-          }
-
-          @Override
-          protected void doResolveAll(String name, Promise<List<InetAddress>> addresses) {
-            addresses.setSuccess(all);
-          }
-        }.asAddressResolver();
-      }
-    };
-  }
-
   @Test
   void resolverThatLeavesTheLookupToAProxy_givesTheName() {
     assertThat(lookUpWith(NoopAddressResolverGroup.INSTANCE)).containsExactly(NAME);
@@ -52,11 +30,11 @@ class HostLookupTest {
 
   @Test
   void resolverThatListsNothing_isAskedForOneAddress() {
-    assertThat(lookUpWith(listing(List.of()))).containsExactly(new InetSocketAddress(LOOPBACK, 1));
+    assertThat(lookUpWith(listing())).containsExactly(new InetSocketAddress(LOOPBACK, 1));
   }
 
   @Test
   void repeatedAddress_countsOnce() {
-    assertThat(lookUpWith(listing(List.of(LOOPBACK, LOOPBACK)))).hasSize(1);
+    assertThat(lookUpWith(listing(LOOPBACK, LOOPBACK))).hasSize(1);
   }
 }

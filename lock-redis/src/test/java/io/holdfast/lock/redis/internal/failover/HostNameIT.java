@@ -10,6 +10,7 @@ import io.holdfast.lock.LockClient;
 import io.holdfast.lock.ReleaseResult;
 import io.holdfast.lock.redis.RedisLocks;
 import io.holdfast.lock.redis.testing.LogWarnings;
+import io.holdfast.lock.redis.testing.LoopbackHosts;
 import io.holdfast.lock.redis.testing.RawRedis;
 import io.holdfast.lock.redis.testing.RedisContract;
 import io.holdfast.lock.redis.testing.TestServer;
@@ -30,15 +31,8 @@ import io.lettuce.core.resource.MappingSocketAddressResolver;
 import io.lettuce.core.resource.NettyCustomizer;
 import io.lettuce.core.resource.SocketAddressResolver;
 import io.netty.bootstrap.Bootstrap;
-import io.netty.resolver.AddressResolver;
-import io.netty.resolver.AddressResolverGroup;
-import io.netty.resolver.InetNameResolver;
-import io.netty.util.concurrent.EventExecutor;
-import io.netty.util.concurrent.Promise;
 import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.time.Duration;
-import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.BeforeEach;
@@ -100,7 +94,7 @@ class HostNameIT {
 
       assertLocksWith(
           ClientResources.builder()
-              .addressResolverGroup(new FirstAddressOnly())
+              .addressResolverGroup(LoopbackHosts.firstAddressOnly())
               .socketAddressResolver(
                   MappingSocketAddressResolver.create((HostAndPort any) -> mapped)),
           /* port= */ FreePort.next());
@@ -118,7 +112,7 @@ class HostNameIT {
 
       assertLocksWith(
           ClientResources.builder()
-              .addressResolverGroup(new FirstAddressOnly())
+              .addressResolverGroup(LoopbackHosts.firstAddressOnly())
               .nettyCustomizer(customizer),
           /* port= */ FreePort.next());
     }
@@ -126,7 +120,8 @@ class HostNameIT {
     @Test
     void resolver_thatFindsOnlyOneAddress_isUsed() {
       assertLocksWith(
-          ClientResources.builder().addressResolverGroup(new FirstAddressOnly()), server.port());
+          ClientResources.builder().addressResolverGroup(LoopbackHosts.firstAddressOnly()),
+          server.port());
     }
 
     /** Lettuce would also repeat its warnings about socket options for each check. */
@@ -311,24 +306,6 @@ class HostNameIT {
       inTime().until(() -> canAcquire(client));
       acquire(client, NAME);
       assertThat(RawRedis.at(other.port()).command("EXISTS", KEY)).isEqualTo(":1\r\n");
-    }
-  }
-
-  /** Implements only the lookup that Lettuce uses. Each name is that of this machine. */
-  private static final class FirstAddressOnly extends AddressResolverGroup<InetSocketAddress> {
-    @Override
-    protected AddressResolver<InetSocketAddress> newResolver(EventExecutor executor) {
-      return new InetNameResolver(executor) {
-        @Override
-        protected void doResolve(String name, Promise<InetAddress> address) {
-          address.setSuccess(InetAddress.getLoopbackAddress());
-        }
-
-        @Override
-        protected void doResolveAll(String name, Promise<List<InetAddress>> addresses) {
-          throw new UnsupportedOperationException();
-        }
-      }.asAddressResolver();
     }
   }
 }

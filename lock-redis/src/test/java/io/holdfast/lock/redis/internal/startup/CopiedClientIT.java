@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.holdfast.lock.LockClient;
 import io.holdfast.lock.redis.RedisLocks;
+import io.holdfast.lock.redis.testing.LoopbackHosts;
 import io.holdfast.lock.redis.testing.RawRedis;
 import io.holdfast.lock.redis.testing.RedisContract;
 import io.holdfast.lock.redis.testing.ServerFixture;
@@ -20,14 +21,9 @@ import io.lettuce.core.RedisURI;
 import io.lettuce.core.resource.ClientResources;
 import io.lettuce.core.resource.NettyCustomizer;
 import io.netty.channel.Channel;
-import io.netty.resolver.AddressResolver;
-import io.netty.resolver.AddressResolverGroup;
-import io.netty.resolver.InetNameResolver;
 import io.netty.util.concurrent.EventExecutor;
-import io.netty.util.concurrent.Promise;
 import java.io.IOException;
 import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.time.Duration;
 import java.util.List;
@@ -72,7 +68,9 @@ class CopiedClientIT extends ServerFixture {
         };
     resources =
         ClientResources.builder()
-            .addressResolverGroup(new Resolvers())
+            .addressResolverGroup(
+                new LoopbackHosts(
+                    () -> nameServer.thenApply(up -> List.of(InetAddress.getLoopbackAddress()))))
             .nettyCustomizer(observer)
             .build();
     closed(() -> resources.shutdown(0, 0, SECONDS).get());
@@ -192,25 +190,5 @@ class CopiedClientIT extends ServerFixture {
     LockClient client = ioThreads.iterator().next().submit(() -> connect(builder)).get();
 
     assertThat(acquire(client, NAME).isHeld()).isTrue();
-  }
-
-  /** Each name is that of this machine, once the name server answers. */
-  private final class Resolvers extends AddressResolverGroup<InetSocketAddress> {
-    @Override
-    protected AddressResolver<InetSocketAddress> newResolver(EventExecutor executor) {
-      return new InetNameResolver(executor) {
-        @Override
-        protected void doResolve(String name, Promise<InetAddress> address) {
-          address.setSuccess(InetAddress.getLoopbackAddress());
-        }
-
-        @Override
-        protected void doResolveAll(String name, Promise<List<InetAddress>> addresses) {
-          var unused =
-              nameServer.thenRun(
-                  () -> addresses.setSuccess(List.of(InetAddress.getLoopbackAddress())));
-        }
-      }.asAddressResolver();
-    }
   }
 }
