@@ -8,13 +8,15 @@ import io.netty.resolver.AddressResolverGroup;
 import io.netty.util.concurrent.EventExecutor;
 import io.netty.util.concurrent.Promise;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 
 /**
  * Gives a cluster client the first address of each {@link HostName}. Lettuce opens the connections
  * of a cluster itself, tries only the one address that its resolver returns, and repeats an attempt
- * that has failed. By then {@link NewConnection} has moved that address to the end. Thread-safe.
+ * that has failed. {@link NewConnection} moves a failed address to the end, so the next attempt
+ * gets another address. Thread-safe.
  */
 public final class ClusterResolver extends AddressResolverGroup<InetSocketAddress> {
 
@@ -31,6 +33,11 @@ public final class ClusterResolver extends AddressResolverGroup<InetSocketAddres
     this.resolvers = resolvers;
     this.names = names;
     this.time = time;
+  }
+
+  /** Returns how much longer than the connect timeout a start has to try the addresses so far. */
+  public static Duration extraTime(AddressResolverGroup<?> resolvers) {
+    return Duration.ofNanos(resolvers instanceof ClusterResolver own ? own.names.extraNanos() : 0);
   }
 
   @Override
@@ -73,14 +80,9 @@ public final class ClusterResolver extends AddressResolverGroup<InetSocketAddres
     }
 
     private <T> void complete(Promise<T> result, CompletionStage<T> stage) {
-      stage.whenComplete(
-          (value, failure) -> {
-            if (failure == null) {
-              result.trySuccess(value);
-            } else {
-              result.tryFailure(Failures.root(failure));
-            }
-          });
+      stage
+          .thenApply(result::trySuccess)
+          .exceptionally(failure -> result.tryFailure(Failures.root(failure)));
     }
   }
 }

@@ -39,6 +39,11 @@ public final class HostNames {
     return names.computeIfAbsent(name, any -> new KnownAddresses());
   }
 
+  /** Returns the greatest {@link KnownAddresses#extraNanos}. */
+  long extraNanos() {
+    return names.values().stream().mapToLong(KnownAddresses::extraNanos).max().orElse(0);
+  }
+
   /** Returns the names whose last answer has this address. */
   List<KnownAddresses> withAddress(SocketAddress address) {
     return names.values().stream().filter(name -> name.addresses().contains(address)).toList();

@@ -38,6 +38,7 @@ import org.jspecify.annotations.Nullable;
 final class KnownAddresses {
 
   static final long SECOND_NANOS = Duration.ofSeconds(1).toNanos();
+  private static final long SLOW_SERVER_NANOS = Duration.ofSeconds(3).toNanos();
   private static final long IDLE_NANOS = Duration.ofSeconds(3).toNanos();
   private static final long WORKING_NANOS = Duration.ofSeconds(10).toNanos();
   private static final long LONG_OUTAGE_NANOS = Duration.ofSeconds(6).toNanos();
@@ -66,10 +67,11 @@ final class KnownAddresses {
   @GuardedBy("this")
   private long patienceNanos = SECOND_NANOS;
 
+  /** The attempts since the last success that had a TCP connection, but no reply in time. */
   @GuardedBy("this")
-  private int silences;
+  private long silences;
 
-  /** The connections that have failed since the last success. */
+  /** The attempts that have failed since the last success. Parallel connections count once. */
   @GuardedBy("this")
   private long failures;
 
@@ -186,9 +188,9 @@ final class KnownAddresses {
   }
 
   synchronized void failed(SocketAddress address, long now) {
+    failures += addresses.indexOf(address) == 0 ? 1 : 0;
     addresses = addresses.stream().sorted(Comparator.comparing(address::equals)).toList();
     hasConnected = false;
-    failures++;
     extendOutage(now);
   }
 
@@ -199,20 +201,28 @@ final class KnownAddresses {
     return failures < addresses.size() ? SECOND_NANOS : 2 * SECOND_NANOS;
   }
 
-  /** Returns how long to wait for the first reply before the next address is tried. */
+  /**
+   * Returns how long to wait for the first reply before the next address is tried. A slow server
+   * looks like a silent one, so the attempt after the first silence waits longer. The others are
+   * short until each address has been tried, because the last one may be the only one that works.
+   */
   synchronized long patienceNanos() {
-    return patienceNanos;
+    if (silences > 1 && failures >= addresses.size()) {
+      return Long.MAX_VALUE;
+    }
+    return silences == 1 ? Math.max(patienceNanos, SLOW_SERVER_NANOS) : patienceNanos;
   }
 
   /**
-   * Doubles the patience when two addresses have been silent, because all may just be slow. A whole
-   * round of many addresses would use up the connect timeout.
+   * Returns the time that a start gets in addition to the connect timeout: enough to try each
+   * address briefly, and then one without a short limit.
    */
-  synchronized void timedOut(SocketAddress address, long waitedNanos) {
-    if (addresses.indexOf(address) == 0 && ++silences >= Math.min(2, addresses.size())) {
-      silences = 0;
-      patienceNanos = Math.max(patienceNanos, 2 * waitedNanos);
-    }
+  synchronized long extraNanos() {
+    return addresses.size() > 1 && failures <= addresses.size() ? failures * 2 * SECOND_NANOS : 0;
+  }
+
+  synchronized void timedOut(SocketAddress address) {
+    silences += addresses.indexOf(address) == 0 ? 1 : 0;
   }
 
   /** Keeps the patience that this server needs, so that its next connection succeeds at once. */

@@ -90,31 +90,27 @@ public final class NewConnection extends ChannelOutboundHandlerAdapter {
   @Override
   public void write(ChannelHandlerContext context, Object request, ChannelPromise written) {
     long sentAt = time.runningNanos();
-    awaitHandshake(context, 0);
+    timeOutAfter(context, limitNanos);
+    timeOutAfter(context, connectTimeoutNanos);
     var unused =
         handshake.thenRun(() -> names.forEach(name -> name.replied(time.runningNanos() - sentAt)));
     var unusedWrite = context.write(request, written);
     context.pipeline().remove(this);
   }
 
-  private void awaitHandshake(ChannelHandlerContext context, long waitedNanos) {
-    long untilNanos = limitNanos;
+  private void timeOutAfter(ChannelHandlerContext context, long nanos) {
     TimeSource.Cancellable timer =
         time.schedule(
-            Duration.ofNanos(untilNanos - waitedNanos),
-            () -> context.executor().execute(() -> timeOut(context, untilNanos)));
+            Duration.ofNanos(nanos),
+            () -> context.executor().execute(() -> timeOut(context, nanos)));
     var unused = handshake.whenComplete((done, failure) -> timer.cancel());
   }
 
   private void timeOut(ChannelHandlerContext context, long waitedNanos) {
-    if (handshake.isDone()) {
+    if (handshake.isDone() || waitedNanos < limitNanos) {
       return;
     }
-    if (waitedNanos < limitNanos) {
-      awaitHandshake(context, waitedNanos);
-      return;
-    }
-    names.forEach(name -> name.timedOut(context.channel().remoteAddress(), waitedNanos));
+    names.forEach(name -> name.timedOut(context.channel().remoteAddress()));
     // Before the close, which TLS would report as a failure of its own handshake.
     handshake.completeExceptionally(
         new RedisCommandTimeoutException("Connection initialization timed out"));

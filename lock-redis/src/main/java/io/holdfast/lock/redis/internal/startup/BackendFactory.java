@@ -39,7 +39,7 @@ public record BackendFactory(
    */
   public LockBackend connect(ClientRuntime runtime) {
     return Connector.repeat(
-        connectTimeout, target.address(), BackendFactory::mayBeStarting, () -> open(runtime));
+        () -> connectTimeout, target.address(), BackendFactory::mayBeStarting, () -> open(runtime));
   }
 
   private static boolean mayBeStarting(BackendException failure) {

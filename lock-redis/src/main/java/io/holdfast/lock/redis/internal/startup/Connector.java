@@ -1,6 +1,7 @@
 package io.holdfast.lock.redis.internal.startup;
 
 import io.holdfast.lock.redis.Hazard;
+import io.holdfast.lock.redis.internal.address.ClusterResolver;
 import io.holdfast.lock.redis.internal.connection.ClusterConnection;
 import io.holdfast.lock.redis.internal.connection.ClusterMasterConnections;
 import io.holdfast.lock.redis.internal.connection.ConnectFailure;
@@ -185,13 +186,16 @@ final class Connector {
 
   /**
    * Connects to a cluster. If one of the addresses may lead to another server a moment later, as it
-   * does during a failover, repeats that until the connect timeout is over.
+   * does during a failover, repeats that until the connect timeout is over. A host name with many
+   * silent addresses gets more time, because Lettuce tries them one after another.
    */
   Connections openInTime(RedisClusterClient client, List<RedisURI> uris, Runnable end) {
     String description = clients.describe(uris);
     boolean isFixed = uris.stream().allMatch(Route::isFixed);
     return repeat(
-        connectTimeout,
+        () ->
+            connectTimeout.plus(
+                ClusterResolver.extraTime(client.getResources().addressResolverGroup())),
         description,
         failure -> !isFixed && failure.isRetryable(),
         () -> {
@@ -268,7 +272,7 @@ final class Connector {
    * @param isRetryable whether another attempt is worthwhile after this failure
    */
   static <T> T repeat(
-      Duration timeout,
+      Supplier<Duration> timeout,
       String description,
       Predicate<BackendException> isRetryable,
       Supplier<T> connect) {
@@ -281,12 +285,12 @@ final class Connector {
         BackendException failure = Failures.at(description, e);
         if (!isRetryable.test(failure)
             || Thread.currentThread().isInterrupted()
-            || System.nanoTime() - beganAt >= timeout.toNanos()) {
+            || System.nanoTime() - beganAt >= timeout.get().toNanos()) {
           throw e;
         }
         if (!hasWarned && ConnectFailure.isUnknownHost(failure)) {
           hasWarned = true;
-          ConnectFailure.warnOfUnknownHost(failure, timeout);
+          ConnectFailure.warnOfUnknownHost(failure, timeout.get());
         }
       }
       LockSupport.parkNanos(RETRY_DELAY.toNanos());

@@ -247,20 +247,29 @@ class HostNameTest {
   private void timeOutAtTheFirstAddress() {
     InetSocketAddress first = known.addresses().get(0);
     for (int connection = 0; connection < 3; connection++) {
-      known.timedOut(first, known.patienceNanos());
+      known.timedOut(first);
       name.failed(first);
     }
   }
 
   @Test
-  void patience_doublesWhenEachAddressHasBeenSilent() {
+  void parallelConnections_countAsOneAttempt() {
     addresses();
 
     timeOutAtTheFirstAddress();
-    assertThat(known.patienceNanos()).isEqualTo(SECOND_NANOS);
+
+    assertThat(known.patienceNanos()).isEqualTo(3 * SECOND_NANOS);
+    assertThat(names.extraNanos()).isEqualTo(2 * SECOND_NANOS);
+  }
+
+  @Test
+  void nameWithOneAddress_getsNoExtraTime() {
+    answer = CompletableFuture.completedStage(List.of(FIRST));
+    addresses();
+
     timeOutAtTheFirstAddress();
 
-    assertThat(known.patienceNanos()).isEqualTo(2 * SECOND_NANOS);
+    assertThat(names.extraNanos()).isZero();
   }
 
   @Test

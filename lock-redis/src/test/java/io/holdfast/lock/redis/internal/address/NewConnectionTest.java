@@ -85,9 +85,29 @@ class NewConnectionTest {
   }
 
   @Test
-  void limitForTheFirstReply_growsBeforeAllAddressesHaveBeenTried() {
-    assertThat(IntStream.range(0, 5).mapToObj(any -> secondsUntilClosed(connect())))
-        .containsExactly(1L, 1L, 2L, 2L, 4L);
+  void limitForTheFirstReply_isLongerOnce_andEndsWhenEachAddressHasBeenSilent() {
+    assertThat(IntStream.range(0, 7).mapToObj(any -> secondsUntilClosed(connect())))
+        .containsExactly(1L, 3L, 1L, 1L, 1L, 1L, CONNECT_TIMEOUT.toSeconds());
+  }
+
+  @Test
+  void limitForTheFirstReply_staysShort_afterAnOutageWithRefusedConnections() {
+    IntStream.range(0, 20).forEach(any -> tcpMillisOfAFailedConnection());
+
+    assertThat(secondsUntilClosed(connect())).isEqualTo(1);
+  }
+
+  @Test
+  void extraTimeOfAStart_coversTheShortAttempts_andEndsWithTheFirstLongOne() {
+    long began = time.nanoTime();
+    for (int address = 0; address < 6; address++) {
+      secondsUntilClosed(connect());
+      assertThat(names.extraNanos()).isGreaterThanOrEqualTo(time.nanoTime() - began);
+    }
+
+    secondsUntilClosed(connect());
+
+    assertThat(names.extraNanos()).isZero();
   }
 
   @Test

@@ -30,8 +30,11 @@ import io.lettuce.core.resource.ClientResources;
 import io.lettuce.core.resource.MappingSocketAddressResolver;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.net.Socket;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
@@ -90,6 +93,24 @@ class ClusterHostNameIT {
     @Test
     void plainClient_whenTheAnnouncedAddressIsMappedToTheName_connectsToTheCluster() {
       assertPlainClientUsesTheSecondAddressForTheCluster();
+    }
+
+    @Test
+    @Tag("ci")
+    void connect_whenSilentAddressesUseUpTheTimeout_stillTriesTheLast() throws IOException {
+      connectByName(); // Loads the classes, which may take longer than the timeout.
+      List<ServerSocket> silent = new ArrayList<>();
+      for (int i = 0; i < 3; i++) {
+        silent.add(closed(new ServerSocket(0, 10, InetAddress.getLoopbackAddress())));
+      }
+      host.pointAt(silent.stream().mapToInt(ServerSocket::getLocalPort).toArray());
+      RedisLocks.Builder builder =
+          RedisLocks.builder().connectTimeout(Duration.ofSeconds(1)).client(client("redis://"));
+
+      assertThatThrownBy(builder::connect).hasStackTraceContaining("timed out");
+
+      silent.get(2).setSoTimeout(1); // The connection is already in the backlog.
+      assertThat(closed(silent.get(2).accept()).isConnected()).isTrue();
     }
 
     private InMemoryRedis startWithTls(TlsCertificate own) {
