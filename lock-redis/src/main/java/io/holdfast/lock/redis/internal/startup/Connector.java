@@ -29,7 +29,6 @@ import io.lettuce.core.AbstractRedisClient;
 import io.lettuce.core.RedisClient;
 import io.lettuce.core.RedisCommandExecutionException;
 import io.lettuce.core.RedisURI;
-import io.lettuce.core.SslOptions;
 import io.lettuce.core.cluster.RedisClusterClient;
 import io.lettuce.core.cluster.api.StatefulRedisClusterConnection;
 import java.time.Duration;
@@ -81,24 +80,10 @@ final class Connector {
   private final Duration connectTimeout;
   private final ClientProvider clients;
 
-  /** Creates a connector for URIs, with the given certificates. */
-  Connector(
-      Inbox.Channels channels, Duration requestTimeout, Duration connectTimeout, SslOptions tls) {
-    this(
-        channels,
-        requestTimeout,
-        connectTimeout,
-        new NewClients(new ConnectionOptions(requestTimeout, connectTimeout, tls)));
-  }
-
-  Connector(
-      Inbox.Channels channels,
-      Duration requestTimeout,
-      Duration connectTimeout,
-      ClientProvider clients) {
+  Connector(Inbox.Channels channels, ConnectionOptions options, ClientProvider clients) {
     this.channels = channels;
-    this.requestTimeout = requestTimeout;
-    this.connectTimeout = connectTimeout;
+    this.requestTimeout = options.requestTimeout();
+    this.connectTimeout = options.connectTimeout();
     this.clients = clients;
   }
 

@@ -49,9 +49,9 @@ public record IndependentServers(
     }
     DeploymentCheck.apply(
         HazardPolicy.WARN, RedisAddress.describe(servers), DeploymentProbe.tls(servers));
-    Connector connector =
-        new Connector(new Inbox.Channels("", "", ""), requestTimeout, connectTimeout, tls);
     ConnectionOptions options = new ConnectionOptions(requestTimeout, connectTimeout, tls);
+    Connector connector =
+        new Connector(new Inbox.Channels("", "", ""), options, new NewClients(options));
     ClientThreads threads = ClientThreads.start(IO_THREADS, options, null, null);
     RedisClient client =
         new AsyncOnlyClient(

@@ -11,7 +11,6 @@ import io.lettuce.core.RedisURI;
 import io.lettuce.core.cluster.RedisClusterClient;
 import io.netty.util.concurrent.FastThreadLocalThread;
 import java.util.List;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -62,10 +61,8 @@ public record Target(
 
   private Connector.Connections connect(
       Inbox.Channels channels, ConnectionOptions options, HostNames names) {
-    Function<ClientProvider, Connector> connectors =
-        clients ->
-            new Connector(channels, options.requestTimeout(), options.connectTimeout(), clients);
-    Connector withNewClients = connectors.apply(new NewClients(options, null, names));
+    Connector withNewClients =
+        new Connector(channels, options, new NewClients(options, null, names));
     if (client == null) {
       return connect(withNewClients, uris, isCluster);
     }
@@ -78,7 +75,8 @@ public record Target(
           new NewClients(options.basedOn(client::getOptions), client.getResources(), names);
       ClientProvider clients =
           new ApplicationClient(client, settings, clientAddress, hasCredentials, copies);
-      return connect(connectors.apply(clients), settings.copyUris(), isClusterClient);
+      return connect(
+          new Connector(channels, options, clients), settings.copyUris(), isClusterClient);
     } catch (ClientSettings.UnavailableException e) {
       Connector.Connections opened = withNewClients.through(client, clientAddress);
       LOG.warn(

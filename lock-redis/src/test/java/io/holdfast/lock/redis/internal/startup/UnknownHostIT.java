@@ -59,11 +59,10 @@ class UnknownHostIT {
   }
 
   private static Connector connector(Duration connectTimeout) {
+    ConnectionOptions options =
+        new ConnectionOptions(REQUEST_TIMEOUT, connectTimeout, SslOptions.create());
     return new Connector(
-        new Inbox.Channels("inbox", "operator", "owner"),
-        REQUEST_TIMEOUT,
-        connectTimeout,
-        SslOptions.create());
+        new Inbox.Channels("inbox", "operator", "owner"), options, new NewClients(options));
   }
 
   private Master master(UnknownHosts names, Duration connectTimeout) {
