@@ -1,6 +1,7 @@
 package io.holdfast.lock.redis.internal.connection;
 
 import io.holdfast.lock.redis.RedisScript;
+import io.holdfast.lock.redis.internal.script.ScriptArguments;
 import io.holdfast.lock.redis.internal.script.Words;
 import io.lettuce.core.RedisException;
 import io.lettuce.core.codec.StringCodec;
@@ -164,16 +165,10 @@ class ScriptCommand<T> extends PendingReplies.PendingReply<T>
 
   @Override
   public boolean completeExceptionally(Throwable failure) {
-    if (!isDone() && !output.hasError() && mayGrant(script)) {
+    if (!isDone() && !output.hasError() && ScriptArguments.mayGrant(script, values)) {
       connection.onLostGrant(this);
     }
     return super.completeExceptionally(failure);
-  }
-
-  /** Decides by the name, because a quorum has scripts of its own. */
-  static boolean mayGrant(RedisScript script) {
-    String name = script.toString();
-    return name.endsWith("acquire.lua") || name.equals("vote.lua");
   }
 
   @Override

@@ -147,8 +147,15 @@ class SocketsIT extends ServerFixture {
   }
 
   @Test
-  void scriptsThatAcquire_areKnownByTheirNames() {
-    assertThat(List.of(Scripts.ACQUIRE, Scripts.SHARED_ACQUIRE)).allMatch(ScriptCommand::mayGrant);
+  void close_whileAnExchangeOfPermitsHasNoReply_resetsItsConnection() {
+    ServerConnection connection = connectionWithATimeoutOf(Duration.ofMillis(100));
+    server.stop();
+    closed(server::resume);
+    assertThat(connection.run(Scripts.EXCHANGE, new String[0])).failsWithin(1, MINUTES);
+
+    connection.close();
+
+    assertThat(resets).containsOnly(true);
   }
 
   @Test
