@@ -25,6 +25,8 @@ public final class ArchitectureRules {
           "org\\.slf4j\\.(spi\\.|event\\.|helpers\\.|MDC\\.\\w+ByKey"
               + "|Logger\\.(at[A-Z]|isEnabledForLevel|makeLoggingEventBuilder))");
 
+  private static final String GET_LOGGER = "org.slf4j.LoggerFactory.getLogger(java.lang.Class)";
+
   /**
    * Packages of the main sources do not depend on each other in cycles. A public package has both
    * the entry points above its internals and the types that these use, and none of them may move.
@@ -86,6 +88,21 @@ public final class ArchitectureRules {
                       !isTest().test(access.getOriginOwner())
                           && SLF4J_2.matcher(access.getTarget().getFullName()).lookingAt()))
           .because("without a BOM, a library such as HikariCP may bring SLF4J 1.7");
+
+  /** A class that logs under the name of another class passes that name as a string. */
+  @ArchTest
+  public static final ArchRule NO_LOGGER_OF_OTHER_CLASS =
+      noClasses()
+          .should()
+          .callMethodWhere(
+              describe(
+                  "it gets the logger of another class",
+                  call ->
+                      !isTest().test(call.getOriginOwner())
+                          && call.getTarget().getFullName().equals(GET_LOGGER)
+                          && call.getOrigin().getReferencedClassObjects().stream()
+                              .noneMatch(type -> type.getValue().equals(call.getOriginOwner()))))
+          .because("SLF4J warns of that if slf4j.detectLoggerNameMismatch is set");
 
   /** A test class that cannot run is reported as skipped. */
   @ArchTest

@@ -47,7 +47,7 @@ import org.springframework.scheduling.config.ScheduledTaskRegistrar;
 public final class DistributedJobs
     implements SchedulingConfigurer, ApplicationListener<ApplicationContextEvent> {
 
-  private static final Logger LOG = LoggerFactory.getLogger(DistributedJob.class);
+  private static final Logger LOG = LoggerFactory.getLogger(DistributedJob.class.getName());
 
   private final ConfigurableListableBeanFactory beans;
 

@@ -33,7 +33,7 @@ import org.springframework.scheduling.TaskScheduler;
  */
 final class FollowUpScheduler {
 
-  private static final Logger LOG = LoggerFactory.getLogger(DistributedJob.class);
+  private static final Logger LOG = LoggerFactory.getLogger(DistributedJob.class.getName());
 
   /** A cancelled task can stay in the executor's queue for this long. */
   private static final Duration PERIOD = Duration.ofMinutes(1);

@@ -59,7 +59,7 @@ import org.slf4j.LoggerFactory;
  */
 final class Job {
 
-  private static final Logger LOG = LoggerFactory.getLogger(DistributedJob.class);
+  private static final Logger LOG = LoggerFactory.getLogger(DistributedJob.class.getName());
 
   private static final Duration END_PAUSE = Duration.ofMillis(500);
 

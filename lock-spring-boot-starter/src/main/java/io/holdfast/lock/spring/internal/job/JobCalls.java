@@ -22,7 +22,7 @@ import org.springframework.core.annotation.AnnotatedElementUtils;
  */
 final class JobCalls implements ScheduledCall.Source {
 
-  private static final Logger LOG = LoggerFactory.getLogger(DistributedJob.class);
+  private static final Logger LOG = LoggerFactory.getLogger(DistributedJob.class.getName());
 
   /** Limits the calls that are kept while advice holds them all back. */
   private static final int MAX_EXPECTED = 16;

@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
  */
 final class JobWarnings {
 
-  private static final Logger LOG = LoggerFactory.getLogger(DistributedJob.class);
+  private static final Logger LOG = LoggerFactory.getLogger(DistributedJob.class.getName());
 
   /** A job with a shorter period would be overdue after every garbage collection. */
   private static final long MIN_OVERDUE_MILLIS = 1_000;
