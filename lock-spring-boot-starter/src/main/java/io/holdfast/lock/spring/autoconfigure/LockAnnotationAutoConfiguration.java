@@ -55,7 +55,8 @@ public class LockAnnotationAutoConfiguration {
 
     /**
      * Each context has its own, also below a parent with locks: keys, handlers, clients and
-     * placeholders belong to the context of the locked bean.
+     * placeholders belong to the context of the locked bean. {@code UnusedPropertyCheck} needs the
+     * first name, also with a name generator.
      */
     @Bean({"holdfastLockAdvisor", QUALIFIED + "holdfastLockAdvisor"})
     @ConditionalOnMissingBean(search = SearchStrategy.CURRENT)

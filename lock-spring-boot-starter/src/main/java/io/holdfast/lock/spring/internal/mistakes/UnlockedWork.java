@@ -44,8 +44,8 @@ public final class UnlockedWork {
   }
 
   /**
-   * Returns the receiver of keys that name one lock for a whole batch. Each call with such a key
-   * reports it, so the receiver words the warning only once for each method.
+   * Returns a consumer that warns of keys that name one lock for a whole batch. It builds the
+   * message only once for each method, because every call with such a key is reported.
    */
   public static Consumer<BatchKey> batchKeyWarning(Supplier<Mistakes> mistakes) {
     Set<LockedMethod> warned = ConcurrentHashMap.newKeySet();
