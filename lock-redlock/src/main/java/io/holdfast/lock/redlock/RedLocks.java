@@ -70,7 +70,7 @@ public final class RedLocks {
   /** Configures a client. Not thread-safe. */
   public static final class Builder {
 
-    private static final Logger LOG = LoggerFactory.getLogger(RedLocks.class);
+    private static final Logger LOG = LoggerFactory.getLogger(RedLocks.class.getName());
 
     private static final Duration MIN_REQUEST_TIMEOUT = Duration.ofSeconds(1);
     private static final Duration MIN_CONNECT_TIMEOUT = Duration.ofMillis(10);
