@@ -67,6 +67,9 @@ final class KnownAddresses {
   @GuardedBy("this")
   private long patienceNanos = SECOND_NANOS;
 
+  @GuardedBy("this")
+  private boolean hasEverReplied;
+
   /** The attempts since the last success that had a TCP connection, but no reply in time. */
   @GuardedBy("this")
   private long silences;
@@ -205,10 +208,18 @@ final class KnownAddresses {
    * Returns how long to wait for the first reply before the next address is tried. A slow server
    * looks like a silent one, so the attempt after the first silence waits longer. The others are
    * short until each address has been tried, because the last one may be the only one that works.
+   *
+   * <p>After that, a start waits as long as it may. A running client has leases to renew, and any
+   * address may come back. So only one attempt in each round is long, at each address in turn, and
+   * it grows with the outage.
    */
   synchronized long patienceNanos() {
-    if (silences > 1 && failures >= addresses.size()) {
+    int count = addresses.size();
+    if (silences > 1 && failures >= count && !hasEverReplied) {
       return Long.MAX_VALUE;
+    }
+    if (silences > 1 && failures % (count + 1) == count) {
+      return Math.max(patienceNanos, SLOW_SERVER_NANOS + silences * SECOND_NANOS);
     }
     return silences == 1 ? Math.max(patienceNanos, SLOW_SERVER_NANOS) : patienceNanos;
   }
@@ -227,6 +238,7 @@ final class KnownAddresses {
 
   /** Keeps the patience that this server needs, so that its next connection succeeds at once. */
   synchronized void replied(long waitedNanos) {
+    hasEverReplied = true;
     silences = 0;
     patienceNanos = Math.max(SECOND_NANOS, 2 * waitedNanos);
   }

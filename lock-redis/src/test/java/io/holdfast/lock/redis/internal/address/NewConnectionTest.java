@@ -13,6 +13,7 @@ import io.netty.channel.embedded.EmbeddedChannel;
 import io.netty.util.NetUtil;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
@@ -88,6 +89,29 @@ class NewConnectionTest {
   void limitForTheFirstReply_isLongerOnce_andEndsWhenEachAddressHasBeenSilent() {
     assertThat(IntStream.range(0, 7).mapToObj(any -> secondsUntilClosed(connect())))
         .containsExactly(1L, 3L, 1L, 1L, 1L, 1L, CONNECT_TIMEOUT.toSeconds());
+  }
+
+  @Test
+  void limitForTheFirstReply_inAnOutageOfAServerThatHasReplied_isLongOnlyOnceInEachRound() {
+    name.replied(0);
+
+    assertThat(IntStream.range(0, 15).mapToObj(any -> secondsUntilClosed(connect())))
+        .containsExactly(1L, 3L, 1L, 1L, 1L, 1L, 9L, 1L, 1L, 1L, 1L, 1L, 1L, 10L, 1L);
+  }
+
+  @Test
+  void longLimit_inAnOutageOfAServerThatHasReplied_goesToEachAddressInTurn() {
+    name.replied(0);
+    List<InetSocketAddress> waitedFor = new ArrayList<>();
+
+    for (int attempt = 0; attempt < 6 * 7; attempt++) {
+      InetSocketAddress address = name.addresses().get(0);
+      if (secondsUntilClosed(connect()) > 3) {
+        waitedFor.add(address);
+      }
+    }
+
+    assertThat(waitedFor).containsExactlyInAnyOrderElementsOf(name.addresses());
   }
 
   @Test
