@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  * a lookup succeeds      its answer replaces the addresses; the first stays first if it is listed
  * a connection succeeds  its address goes to the front, and an outage ends
  * a connection fails     its address goes to the end, and an outage begins or goes on
+ * it gets a late reply   its address goes to the front, and gets twice that time for its next reply
  * </pre>
  *
  * <p>A name is looked up at most once in each period, and other callers share that lookup:
@@ -38,7 +39,6 @@ import org.jspecify.annotations.Nullable;
 final class KnownAddresses {
 
   static final long SECOND_NANOS = Duration.ofSeconds(1).toNanos();
-  private static final long SLOW_SERVER_NANOS = Duration.ofSeconds(3).toNanos();
   private static final long IDLE_NANOS = Duration.ofSeconds(3).toNanos();
   private static final long WORKING_NANOS = Duration.ofSeconds(10).toNanos();
   private static final long LONG_OUTAGE_NANOS = Duration.ofSeconds(6).toNanos();
@@ -51,6 +51,9 @@ final class KnownAddresses {
 
   /** A series of failures, which also ends after a pause that is longer than the idle period. */
   private record Outage(long beganAt, long lastFailureAt) {}
+
+  /** The reply to the first request of a connection. */
+  private record Reply(SocketAddress address, long waitedNanos) {}
 
   @GuardedBy("this")
   private List<InetSocketAddress> addresses = List.of();
@@ -65,14 +68,7 @@ final class KnownAddresses {
   private boolean hasConnected;
 
   @GuardedBy("this")
-  private long patienceNanos = SECOND_NANOS;
-
-  @GuardedBy("this")
-  private boolean hasEverReplied;
-
-  /** The attempts since the last success that had a TCP connection, but no reply in time. */
-  @GuardedBy("this")
-  private long silences;
+  private @Nullable Reply lastReply;
 
   /** The attempts that have failed since the last success. Parallel connections count once. */
   @GuardedBy("this")
@@ -204,42 +200,32 @@ final class KnownAddresses {
     return failures < addresses.size() ? SECOND_NANOS : 2 * SECOND_NANOS;
   }
 
-  /**
-   * Returns how long to wait for the first reply before the next address is tried. A slow server
-   * looks like a silent one, so the attempt after the first silence waits longer. The others are
-   * short until each address has been tried, because the last one may be the only one that works.
-   *
-   * <p>After that, a start waits as long as it may. A running client has leases to renew, and any
-   * address may come back. So only one attempt in each round is long, at each address in turn, and
-   * it grows with the outage.
-   */
-  synchronized long patienceNanos() {
-    int count = addresses.size();
-    if (silences > 1 && failures >= count && !hasEverReplied) {
-      return Long.MAX_VALUE;
-    }
-    if (silences > 1 && failures % (count + 1) == count) {
-      return Math.max(patienceNanos, SLOW_SERVER_NANOS + silences * SECOND_NANOS);
-    }
-    return silences == 1 ? Math.max(patienceNanos, SLOW_SERVER_NANOS) : patienceNanos;
+  /** Returns how long to wait for the first reply of an address before the next one is tried. */
+  synchronized long patienceNanos(SocketAddress address) {
+    return lastReply != null && lastReply.address().equals(address)
+        ? Math.max(SECOND_NANOS, 2 * lastReply.waitedNanos())
+        : SECOND_NANOS;
   }
 
   /**
    * Returns the time that a start gets in addition to the connect timeout: enough to try each
-   * address briefly, and then one without a short limit.
+   * address once, and to return to one that has replied late.
    */
   synchronized long extraNanos() {
-    return addresses.size() > 1 && failures <= addresses.size() ? failures * 2 * SECOND_NANOS : 0;
+    long forUntried = failures < addresses.size() ? failures * 2 * SECOND_NANOS : 0;
+    return forUntried + (lastReply == null ? 0 : lastReply.waitedNanos());
   }
 
-  synchronized void timedOut(SocketAddress address) {
-    silences += addresses.indexOf(address) == 0 ? 1 : 0;
+  /** Notes the time that a server needs, so that its next connection waits long enough. */
+  synchronized void replied(SocketAddress address, long waitedNanos) {
+    lastReply = new Reply(address, waitedNanos);
   }
 
-  /** Keeps the patience that this server needs, so that its next connection succeeds at once. */
-  synchronized void replied(long waitedNanos) {
-    hasEverReplied = true;
-    silences = 0;
-    patienceNanos = Math.max(SECOND_NANOS, 2 * waitedNanos);
+  /** Prefers a server that was only slow, unless a connection has succeeded in the meantime. */
+  synchronized void repliedLate(SocketAddress address, long waitedNanos) {
+    if (!hasConnected) {
+      replied(address, waitedNanos);
+      addresses = startingWith(address, addresses);
+    }
   }
 }

@@ -10,6 +10,7 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOutboundHandlerAdapter;
 import io.netty.channel.ChannelPromise;
+import io.netty.channel.SimpleChannelInboundHandler;
 import java.net.SocketAddress;
 import java.time.Duration;
 import java.util.List;
@@ -22,8 +23,11 @@ import java.util.concurrent.TimeUnit;
  * the lookup and for the credentials, which says nothing about the server.
  *
  * <p>If Lettuce has chosen the address, this handler also reports the result to the host name. The
- * limits are then short if the name has another address, until the server begins to reply. Runs on
- * the connection's I/O thread.
+ * limits are then short if the name has another address, until the server begins to reply.
+ *
+ * <p>A slow server looks like a silent one. So when a short limit ends the attempt, the socket
+ * stays open until the connect timeout, while Lettuce tries the other addresses. A late reply then
+ * tells the host name how long to wait for that server. Runs on the connection's I/O thread.
  */
 public final class NewConnection extends ChannelOutboundHandlerAdapter {
 
@@ -33,6 +37,8 @@ public final class NewConnection extends ChannelOutboundHandlerAdapter {
   private final long connectTimeoutNanos;
   private long limitNanos;
   private List<KnownAddresses> names = List.of();
+  private long sentAt;
+  private boolean hasTimedOut;
 
   private NewConnection(
       CompletableFuture<Void> handshake, HostNames names, RunningTime time, Duration limit) {
@@ -67,7 +73,7 @@ public final class NewConnection extends ChannelOutboundHandlerAdapter {
     long tcpNanos = limitNanos;
     for (KnownAddresses name : names) {
       if (name.addresses().size() > 1) {
-        limitNanos = Math.min(limitNanos, name.patienceNanos());
+        limitNanos = Math.min(limitNanos, name.patienceNanos(address));
         tcpNanos = Math.min(tcpNanos, name.tcpPatienceNanos());
       }
       var unusedSuccess = handshake.thenRun(() -> name.succeeded(address));
@@ -82,39 +88,56 @@ public final class NewConnection extends ChannelOutboundHandlerAdapter {
   }
 
   private void onClosed(KnownAddresses name, SocketAddress address) {
-    if (!handshake.isDone() || handshake.isCompletedExceptionally()) {
+    if (!hasTimedOut && (!handshake.isDone() || handshake.isCompletedExceptionally())) {
       name.failed(address, time.nanoTime());
     }
   }
 
   @Override
   public void write(ChannelHandlerContext context, Object request, ChannelPromise written) {
-    long sentAt = time.runningNanos();
+    SocketAddress address = context.channel().remoteAddress();
+    sentAt = time.runningNanos();
     timeOutAfter(context, limitNanos);
     timeOutAfter(context, connectTimeoutNanos);
     var unused =
-        handshake.thenRun(() -> names.forEach(name -> name.replied(time.runningNanos() - sentAt)));
+        handshake.thenRun(() -> names.forEach(name -> name.replied(address, waitedNanos())));
     var unusedWrite = context.write(request, written);
     context.pipeline().remove(this);
+  }
+
+  private long waitedNanos() {
+    return time.runningNanos() - sentAt;
   }
 
   private void timeOutAfter(ChannelHandlerContext context, long nanos) {
     TimeSource.Cancellable timer =
         time.schedule(
             Duration.ofNanos(nanos),
-            () -> context.executor().execute(() -> timeOut(context, nanos)));
+            () -> context.executor().execute(() -> timeOut(context.channel(), nanos)));
     var unused = handshake.whenComplete((done, failure) -> timer.cancel());
   }
 
-  private void timeOut(ChannelHandlerContext context, long waitedNanos) {
-    if (handshake.isDone() || waitedNanos < limitNanos) {
+  private void timeOut(Channel socket, long afterNanos) {
+    if (handshake.isDone() || afterNanos < limitNanos) {
       return;
     }
-    names.forEach(name -> name.timedOut(context.channel().remoteAddress()));
-    // Before the close, which TLS would report as a failure of its own handshake.
+    hasTimedOut = true;
+    names.forEach(name -> name.failed(socket.remoteAddress(), time.nanoTime()));
+    // Before any close, which TLS would report as a failure of its own handshake.
     handshake.completeExceptionally(
         new RedisCommandTimeoutException("Connection initialization timed out"));
-    var unused = context.close();
+    if (afterNanos == connectTimeoutNanos) {
+      close(socket);
+      return;
+    }
+    socket.pipeline().addFirst(new LateReply());
+    TimeSource.Cancellable timer =
+        time.schedule(Duration.ofNanos(connectTimeoutNanos - afterNanos), () -> close(socket));
+    var unused = socket.closeFuture().addListener(closed -> timer.cancel());
+  }
+
+  private static void close(Channel socket) {
+    var unused = socket.close();
   }
 
   /** Ends the short limit at the first byte from the server, which may belong to TLS. */
@@ -125,5 +148,25 @@ public final class NewConnection extends ChannelOutboundHandlerAdapter {
       context.pipeline().remove(this);
       context.fireChannelRead(reply);
     }
+  }
+
+  /**
+   * Waits for the first byte on a socket that Lettuce has given up. Hides that socket's events,
+   * because Lettuce would apply them to the connection that it has opened since.
+   */
+  private final class LateReply extends SimpleChannelInboundHandler<Object> {
+    @Override
+    protected void channelRead0(ChannelHandlerContext context, Object reply) {
+      names.forEach(name -> name.repliedLate(context.channel().remoteAddress(), waitedNanos()));
+      var unused = context.close();
+    }
+
+    @Override
+    public void exceptionCaught(ChannelHandlerContext context, Throwable failure) {
+      var unused = context.close();
+    }
+
+    @Override
+    public void channelInactive(ChannelHandlerContext context) {}
   }
 }

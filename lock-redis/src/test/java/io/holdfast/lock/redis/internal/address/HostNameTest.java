@@ -247,7 +247,6 @@ class HostNameTest {
   private void timeOutAtTheFirstAddress() {
     InetSocketAddress first = known.addresses().get(0);
     for (int connection = 0; connection < 3; connection++) {
-      known.timedOut(first);
       name.failed(first);
     }
   }
@@ -258,7 +257,6 @@ class HostNameTest {
 
     timeOutAtTheFirstAddress();
 
-    assertThat(known.patienceNanos()).isEqualTo(3 * SECOND_NANOS);
     assertThat(names.extraNanos()).isEqualTo(2 * SECOND_NANOS);
   }
 
@@ -274,11 +272,11 @@ class HostNameTest {
 
   @Test
   void patience_followsTheLastHandshake() {
-    known.replied(3 * SECOND_NANOS);
-    assertThat(known.patienceNanos()).isEqualTo(6 * SECOND_NANOS);
+    known.replied(FIRST, 3 * SECOND_NANOS);
+    assertThat(known.patienceNanos(FIRST)).isEqualTo(6 * SECOND_NANOS);
 
-    known.replied(1);
+    known.replied(FIRST, 1);
 
-    assertThat(known.patienceNanos()).isEqualTo(SECOND_NANOS);
+    assertThat(known.patienceNanos(FIRST)).isEqualTo(SECOND_NANOS);
   }
 }

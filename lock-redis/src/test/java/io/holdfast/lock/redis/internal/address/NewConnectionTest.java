@@ -9,17 +9,23 @@ import io.holdfast.lock.testkit.VirtualRuntime;
 import io.lettuce.core.protocol.RedisHandshakeHandler;
 import io.lettuce.core.resource.ClientResources;
 import io.netty.buffer.Unpooled;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.netty.util.NetUtil;
+import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The limits for the connections of a cluster client to a host name with six addresses. */
 class NewConnectionTest {
@@ -30,6 +36,7 @@ class NewConnectionTest {
   private final ClientResources resources = ClientResources.create();
   private final VirtualRuntime time = new VirtualRuntime();
   private final RunningTime runningTime = new RunningTime(time, STEP, STEP, Runnable::run);
+  private final List<EmbeddedChannel> sockets = new ArrayList<>();
   private final HostNames names = new HostNames();
   private final KnownAddresses name = names.get(InetSocketAddress.createUnresolved("locks", 1));
 
@@ -64,74 +71,133 @@ class NewConnectionTest {
     NewConnection.watch(socket, names, runningTime, CONNECT_TIMEOUT);
     var unused = socket.connect(address);
     socket.writeOutbound("HELLO");
+    sockets.add(socket);
     return socket;
   }
 
-  private long secondsUntilClosed(EmbeddedChannel socket) {
+  private long secondsUntil(BooleanSupplier condition) {
     long began = time.nanoTime();
-    for (int step = 0; step < 600 && socket.isOpen(); step++) {
+    for (int step = 0; step < 600 && !condition.getAsBoolean(); step++) {
       time.advance(STEP);
-      socket.runPendingTasks();
+      sockets.forEach(EmbeddedChannel::runPendingTasks);
     }
     return Duration.ofNanos(time.nanoTime() - began).toSeconds();
+  }
+
+  private long secondsUntilGivenUp(EmbeddedChannel socket) {
+    RedisHandshakeHandler lettuce = socket.pipeline().get(RedisHandshakeHandler.class);
+    return secondsUntil(lettuce.channelInitialized().toCompletableFuture()::isDone);
+  }
+
+  private static void reply(EmbeddedChannel socket) {
+    socket.writeInbound(Unpooled.wrappedBuffer("%7".getBytes(US_ASCII)));
   }
 
   @Test
   void serverThatHasBegunToReply_getsTheWholeConnectTimeout() {
     EmbeddedChannel socket = connect();
 
-    socket.writeInbound(Unpooled.wrappedBuffer("%7".getBytes(US_ASCII)));
+    reply(socket);
 
-    assertThat(secondsUntilClosed(socket)).isEqualTo(CONNECT_TIMEOUT.toSeconds());
+    assertThat(secondsUntilGivenUp(socket)).isEqualTo(CONNECT_TIMEOUT.toSeconds());
+    assertThat(socket.isOpen()).isFalse();
   }
 
   @Test
-  void limitForTheFirstReply_isLongerOnce_andEndsWhenEachAddressHasBeenSilent() {
-    assertThat(IntStream.range(0, 7).mapToObj(any -> secondsUntilClosed(connect())))
-        .containsExactly(1L, 3L, 1L, 1L, 1L, 1L, CONNECT_TIMEOUT.toSeconds());
+  void silentAddress_costsOneSecond_howeverLongTheOutage() {
+    assertThat(IntStream.range(0, 60).mapToObj(any -> secondsUntilGivenUp(connect())))
+        .containsOnly(1L);
   }
 
   @Test
-  void limitForTheFirstReply_inAnOutageOfAServerThatHasReplied_isLongOnlyOnceInEachRound() {
-    name.replied(0);
+  void socketOfASilentAddress_isClosedAtTheConnectTimeout_withoutASecondFailure() {
+    EmbeddedChannel socket = connect();
+    InetSocketAddress address = name.addresses().get(0);
+    secondsUntilGivenUp(socket);
+    name.succeeded(address);
 
-    assertThat(IntStream.range(0, 15).mapToObj(any -> secondsUntilClosed(connect())))
-        .containsExactly(1L, 3L, 1L, 1L, 1L, 1L, 9L, 1L, 1L, 1L, 1L, 1L, 1L, 10L, 1L);
+    assertThat(secondsUntil(() -> !socket.isOpen())).isEqualTo(CONNECT_TIMEOUT.toSeconds() - 1);
+    assertThat(name.addresses()).startsWith(address);
   }
 
   @Test
-  void longLimit_inAnOutageOfAServerThatHasReplied_goesToEachAddressInTurn() {
-    name.replied(0);
-    List<InetSocketAddress> waitedFor = new ArrayList<>();
+  void lateReply_givesTheNextAttemptToItsAddress_withTwiceTheTime() {
+    InetSocketAddress slow = name.addresses().get(0);
+    EmbeddedChannel socket = connect();
+    secondsUntilGivenUp(socket);
+    IntStream.range(0, 3).forEach(any -> secondsUntilGivenUp(connect()));
 
-    for (int attempt = 0; attempt < 6 * 7; attempt++) {
-      InetSocketAddress address = name.addresses().get(0);
-      if (secondsUntilClosed(connect()) > 3) {
-        waitedFor.add(address);
-      }
+    reply(socket);
+
+    assertThat(socket.isOpen()).isFalse();
+    assertThat(name.addresses()).startsWith(slow);
+    assertThat(IntStream.range(0, 2).mapToObj(any -> secondsUntilGivenUp(connect())))
+        .containsExactly(8L, 1L);
+  }
+
+  @Test
+  void lateReply_afterAnotherAddressHasWorked_changesNothing() {
+    EmbeddedChannel socket = connect();
+    secondsUntilGivenUp(socket);
+    InetSocketAddress working = name.addresses().get(0);
+    name.succeeded(working);
+
+    reply(socket);
+
+    assertThat(name.addresses()).startsWith(working);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void socketThatWasGivenUp_endsWithoutAnEventForLettuce(boolean hasReply) {
+    EmbeddedChannel socket = connect();
+    List<String> events = new ArrayList<>();
+    socket
+        .pipeline()
+        .addLast(
+            new ChannelInboundHandlerAdapter() {
+              @Override
+              public void channelInactive(ChannelHandlerContext context) {
+                events.add("inactive");
+              }
+            });
+    secondsUntilGivenUp(socket);
+
+    if (hasReply) {
+      reply(socket);
+    } else {
+      socket.pipeline().fireExceptionCaught(new IOException("Connection reset"));
     }
 
-    assertThat(waitedFor).containsExactlyInAnyOrderElementsOf(name.addresses());
+    socket.runPendingTasks();
+    socket.checkException();
+    assertThat(socket.isOpen()).isFalse();
+    assertThat(socket.inboundMessages()).isEmpty();
+    assertThat(events).isEmpty();
   }
 
   @Test
-  void limitForTheFirstReply_staysShort_afterAnOutageWithRefusedConnections() {
-    IntStream.range(0, 20).forEach(any -> tcpMillisOfAFailedConnection());
-
-    assertThat(secondsUntilClosed(connect())).isEqualTo(1);
-  }
-
-  @Test
-  void extraTimeOfAStart_coversTheShortAttempts_andEndsWithTheFirstLongOne() {
+  void extraTimeOfAStart_lastsUntilEachAddressHasBeenTried() {
     long began = time.nanoTime();
-    for (int address = 0; address < 6; address++) {
-      secondsUntilClosed(connect());
+    for (int address = 0; address < 5; address++) {
+      secondsUntilGivenUp(connect());
       assertThat(names.extraNanos()).isGreaterThanOrEqualTo(time.nanoTime() - began);
     }
 
-    secondsUntilClosed(connect());
+    secondsUntilGivenUp(connect());
 
     assertThat(names.extraNanos()).isZero();
+  }
+
+  @Test
+  void extraTimeOfAStart_allowsAnAttemptAfterALateReply() {
+    EmbeddedChannel socket = connect();
+    secondsUntilGivenUp(socket);
+    IntStream.range(0, 8).forEach(any -> secondsUntilGivenUp(connect()));
+
+    reply(socket);
+
+    assertThat(Duration.ofNanos(names.extraNanos())).hasSeconds(9);
   }
 
   @Test

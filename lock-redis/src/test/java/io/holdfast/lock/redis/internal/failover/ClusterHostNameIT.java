@@ -251,7 +251,7 @@ class ClusterHostNameIT {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("ci")
     void connect_whenEachAddressNeedsMoreThanASecond_succeeds() {
       FaultyRedis first = link();
       FaultyRedis second = link();
@@ -260,6 +260,16 @@ class ClusterHostNameIT {
       host.pointAt(first.port(), second.port());
 
       assertThat(acquire(connectByName(), NAME).isHeld()).isTrue();
+    }
+
+    @Test
+    @Tag("ci")
+    void reconnect_whenEachAddressHasComeToNeedMoreThanASecond_keepsTheLease() {
+      List<FaultyRedis> links = List.of(link(), link());
+      host.pointAt(links.stream().mapToInt(FaultyRedis::port).toArray());
+
+      assertKeepsItsLeaseInAReconnect(
+          () -> links.forEach(link -> link.inject(new LinkFault.Delay(Duration.ofMillis(600)))));
     }
 
     /** Only a cluster client follows a second shard, or a failover to another name. */
