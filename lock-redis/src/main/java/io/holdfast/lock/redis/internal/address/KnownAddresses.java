@@ -152,6 +152,9 @@ final class KnownAddresses {
 
   private synchronized List<InetSocketAddress> remember(List<InetSocketAddress> answer) {
     addresses = ordered(answer);
+    if (lastReply != null) {
+      replied(lastReply.address(), lastReply.waitedNanos());
+    }
     return addresses;
   }
 
@@ -216,9 +219,14 @@ final class KnownAddresses {
     return forUntried + (lastReply == null ? 0 : lastReply.waitedNanos());
   }
 
-  /** Notes the time that a server needs, so that its next connection waits long enough. */
+  /**
+   * Notes the time that a server needs, so that its next connection waits long enough. If its
+   * address is no longer listed, the first one gets that time: each answer may list other addresses
+   * of the same slow server.
+   */
   synchronized void replied(SocketAddress address, long waitedNanos) {
-    lastReply = new Reply(address, waitedNanos);
+    boolean hasLeft = !addresses.isEmpty() && !addresses.contains(address);
+    lastReply = new Reply(hasLeft ? addresses.get(0) : address, waitedNanos);
   }
 
   /** Prefers a server that was only slow, unless a connection has succeeded in the meantime. */

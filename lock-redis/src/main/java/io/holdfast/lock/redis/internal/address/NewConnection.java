@@ -11,6 +11,7 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOutboundHandlerAdapter;
 import io.netty.channel.ChannelPromise;
 import io.netty.channel.SimpleChannelInboundHandler;
+import io.netty.channel.local.LocalAddress;
 import java.net.SocketAddress;
 import java.time.Duration;
 import java.util.List;
@@ -37,6 +38,10 @@ public final class NewConnection extends ChannelOutboundHandlerAdapter {
   private final long connectTimeoutNanos;
   private long limitNanos;
   private List<KnownAddresses> names = List.of();
+
+  /** The address that Lettuce has asked for. The socket's own may be that of a proxy. */
+  private SocketAddress address = LocalAddress.ANY;
+
   private long sentAt;
   private boolean hasTimedOut;
 
@@ -69,6 +74,7 @@ public final class NewConnection extends ChannelOutboundHandlerAdapter {
       SocketAddress address,
       SocketAddress local,
       ChannelPromise connected) {
+    this.address = address;
     names = allNames.withAddress(address);
     long tcpNanos = limitNanos;
     for (KnownAddresses name : names) {
@@ -77,7 +83,7 @@ public final class NewConnection extends ChannelOutboundHandlerAdapter {
         tcpNanos = Math.min(tcpNanos, name.tcpPatienceNanos());
       }
       var unusedSuccess = handshake.thenRun(() -> name.succeeded(address));
-      var unused = context.channel().closeFuture().addListener(closed -> onClosed(name, address));
+      var unused = context.channel().closeFuture().addListener(closed -> onClosed(name));
     }
     ChannelConfig settings = context.channel().config();
     int tcpMillis = (int) TimeUnit.NANOSECONDS.toMillis(tcpNanos);
@@ -87,7 +93,7 @@ public final class NewConnection extends ChannelOutboundHandlerAdapter {
     var unused = context.connect(address, local, connected);
   }
 
-  private void onClosed(KnownAddresses name, SocketAddress address) {
+  private void onClosed(KnownAddresses name) {
     if (!hasTimedOut && (!handshake.isDone() || handshake.isCompletedExceptionally())) {
       name.failed(address, time.nanoTime());
     }
@@ -95,7 +101,6 @@ public final class NewConnection extends ChannelOutboundHandlerAdapter {
 
   @Override
   public void write(ChannelHandlerContext context, Object request, ChannelPromise written) {
-    SocketAddress address = context.channel().remoteAddress();
     sentAt = time.runningNanos();
     timeOutAfter(context, limitNanos);
     timeOutAfter(context, connectTimeoutNanos);
@@ -122,7 +127,7 @@ public final class NewConnection extends ChannelOutboundHandlerAdapter {
       return;
     }
     hasTimedOut = true;
-    names.forEach(name -> name.failed(socket.remoteAddress(), time.nanoTime()));
+    names.forEach(name -> name.failed(address, time.nanoTime()));
     // Before any close, which TLS would report as a failure of its own handshake.
     handshake.completeExceptionally(
         new RedisCommandTimeoutException("Connection initialization timed out"));
@@ -157,7 +162,7 @@ public final class NewConnection extends ChannelOutboundHandlerAdapter {
   private final class LateReply extends SimpleChannelInboundHandler<Object> {
     @Override
     protected void channelRead0(ChannelHandlerContext context, Object reply) {
-      names.forEach(name -> name.repliedLate(context.channel().remoteAddress(), waitedNanos()));
+      names.forEach(name -> name.repliedLate(address, waitedNanos()));
       var unused = context.close();
     }
 

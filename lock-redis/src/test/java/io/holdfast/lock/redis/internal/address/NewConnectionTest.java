@@ -42,11 +42,15 @@ class NewConnectionTest {
 
   @BeforeEach
   void lookUp() {
+    lookUpSixFrom(1);
+  }
+
+  private void lookUpSixFrom(int firstPort) {
     List<InetSocketAddress> six =
-        IntStream.rangeClosed(1, 6)
+        IntStream.range(firstPort, firstPort + 6)
             .mapToObj(port -> new InetSocketAddress(NetUtil.LOCALHOST4, port))
             .toList();
-    name.lookUp(time.nanoTime(), () -> CompletableFuture.completedStage(six));
+    name.lookUpSoon(time.nanoTime(), () -> CompletableFuture.completedStage(six));
   }
 
   @AfterEach
@@ -56,20 +60,14 @@ class NewConnectionTest {
 
   /** Connects to the first address, and sends a request. */
   private EmbeddedChannel connect() {
-    InetSocketAddress address = name.addresses().get(0);
-    EmbeddedChannel socket =
-        new EmbeddedChannel() {
-          @Override
-          protected InetSocketAddress remoteAddress0() {
-            return address;
-          }
-        };
+    // Its remote address is not the server's, as behind a proxy.
+    EmbeddedChannel socket = new EmbeddedChannel();
     socket
         .pipeline()
         .addLast(
             new RedisHandshakeHandler(any -> new CompletableFuture<>(), resources, Duration.ZERO));
     NewConnection.watch(socket, names, runningTime, CONNECT_TIMEOUT);
-    var unused = socket.connect(address);
+    var unused = socket.connect(name.addresses().get(0));
     socket.writeOutbound("HELLO");
     sockets.add(socket);
     return socket;
@@ -133,6 +131,25 @@ class NewConnectionTest {
     assertThat(name.addresses()).startsWith(slow);
     assertThat(IntStream.range(0, 2).mapToObj(any -> secondsUntilGivenUp(connect())))
         .containsExactly(8L, 1L);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void lateReply_ofAnAddressThatLeavesTheAnswer_givesItsTimeToOneOther(boolean leavesFirst) {
+    EmbeddedChannel socket = connect();
+    secondsUntilGivenUp(socket);
+    secondsUntilGivenUp(connect());
+
+    if (leavesFirst) {
+      lookUpSixFrom(7);
+      reply(socket);
+    } else {
+      reply(socket);
+      lookUpSixFrom(7);
+    }
+
+    assertThat(IntStream.range(0, 2).mapToObj(any -> secondsUntilGivenUp(connect())))
+        .containsExactly(4L, 1L);
   }
 
   @Test
