@@ -76,10 +76,10 @@ public final class NewConnection extends ChannelOutboundHandlerAdapter {
       ChannelPromise connected) {
     this.address = address;
     names = allNames.withAddress(address);
-    long tcpNanos = limitNanos;
+    limitNanos = patienceNanos();
+    long tcpNanos = connectTimeoutNanos;
     for (KnownAddresses name : names) {
       if (name.addresses().size() > 1) {
-        limitNanos = Math.min(limitNanos, name.patienceNanos(address));
         tcpNanos = Math.min(tcpNanos, name.tcpPatienceNanos());
       }
       var unusedSuccess = handshake.thenRun(() -> name.succeeded(address));
@@ -93,6 +93,13 @@ public final class NewConnection extends ChannelOutboundHandlerAdapter {
     var unused = context.connect(address, local, connected);
   }
 
+  private long patienceNanos() {
+    return names.stream()
+        .filter(name -> !name.addresses().equals(List.of(address)))
+        .mapToLong(name -> name.patienceNanos(address))
+        .reduce(connectTimeoutNanos, Math::min);
+  }
+
   private void onClosed(KnownAddresses name) {
     if (!hasTimedOut && (!handshake.isDone() || handshake.isCompletedExceptionally())) {
       name.failed(address, time.nanoTime());
@@ -102,8 +109,8 @@ public final class NewConnection extends ChannelOutboundHandlerAdapter {
   @Override
   public void write(ChannelHandlerContext context, Object request, ChannelPromise written) {
     sentAt = time.runningNanos();
-    timeOutAfter(context, limitNanos);
-    timeOutAfter(context, connectTimeoutNanos);
+    timeOutAt(context.channel(), limitNanos, 0);
+    timeOutAt(context.channel(), connectTimeoutNanos, 0);
     var unused =
         handshake.thenRun(() -> names.forEach(name -> name.replied(address, waitedNanos())));
     var unusedWrite = context.write(request, written);
@@ -114,16 +121,22 @@ public final class NewConnection extends ChannelOutboundHandlerAdapter {
     return time.runningNanos() - sentAt;
   }
 
-  private void timeOutAfter(ChannelHandlerContext context, long nanos) {
+  private void timeOutAt(Channel socket, long nanos, long elapsedNanos) {
     TimeSource.Cancellable timer =
         time.schedule(
-            Duration.ofNanos(nanos),
-            () -> context.executor().execute(() -> timeOut(context.channel(), nanos)));
+            Duration.ofNanos(nanos - elapsedNanos),
+            () -> socket.eventLoop().execute(() -> timeOut(socket, nanos)));
     var unused = handshake.whenComplete((done, failure) -> timer.cancel());
   }
 
   private void timeOut(Channel socket, long afterNanos) {
     if (handshake.isDone() || afterNanos < limitNanos) {
+      return;
+    }
+    // An earlier socket may have shown in the meantime that this server is only slow.
+    limitNanos = patienceNanos();
+    if (afterNanos < limitNanos) {
+      timeOutAt(socket, limitNanos, afterNanos);
       return;
     }
     hasTimedOut = true;

@@ -153,6 +153,29 @@ class NewConnectionTest {
   }
 
   @Test
+  void lateReply_duringAnotherAttemptAtItsAddress_extendsThatAttempt() {
+    EmbeddedChannel socket = connect();
+    secondsUntilGivenUp(socket);
+    IntStream.range(0, 5).forEach(any -> secondsUntilGivenUp(connect()));
+    EmbeddedChannel again = connect();
+
+    reply(socket);
+
+    assertThat(secondsUntilGivenUp(again)).isEqualTo(CONNECT_TIMEOUT.toSeconds());
+    assertThat(again.isOpen()).isFalse();
+  }
+
+  @Test
+  void attemptThatWasExtended_endsAfterTwiceTheTimeOfTheLateReply() {
+    InetSocketAddress slow = name.addresses().get(0);
+    EmbeddedChannel socket = connect();
+
+    name.repliedLate(slow, SECONDS.toNanos(2));
+
+    assertThat(secondsUntilGivenUp(socket)).isEqualTo(4);
+  }
+
+  @Test
   void lateReply_afterAnotherAddressHasWorked_changesNothing() {
     EmbeddedChannel socket = connect();
     secondsUntilGivenUp(socket);
