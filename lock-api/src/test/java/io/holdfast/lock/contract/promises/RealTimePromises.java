@@ -1,5 +1,7 @@
 package io.holdfast.lock.contract.promises;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.holdfast.lock.LockClient;
 import io.holdfast.lock.spi.LockKind.Family;
 import java.time.Duration;
@@ -73,9 +75,22 @@ public abstract class RealTimePromises {
    */
   private Scenario scenario() {
     Scenario scenario =
-        new Scenario("promise:" + UUID.randomUUID(), clients, new RealClock(), this::delete);
+        new Scenario(
+            "promise:" + UUID.randomUUID(),
+            clients,
+            new RealClock(),
+            this::deleteAfterSentRequests);
     scenarios.add(scenario);
     return scenario;
+  }
+
+  /**
+   * A waiter may have repeated its request just before it learned of its grant. That request would
+   * acquire the deleted lock again, so a round trip on the same connection waits for it.
+   */
+  private void deleteAfterSentRequests(Family family, String lockName) {
+    assertThat(clients.get(0).reentrantLock("unused:" + lockName).isLocked()).isFalse();
+    delete(family, lockName);
   }
 
   /** Throws the original failure, so that the test report shows it. */
