@@ -7,7 +7,7 @@ import io.holdfast.lock.spring.LockVerification;
 import io.holdfast.lock.spring.internal.job.DistributedJobs;
 import io.holdfast.lock.spring.internal.job.EarlyProxyScheduling;
 import io.holdfast.lock.spring.internal.settings.ConditionalOnSwitch;
-import io.holdfast.lock.spring.internal.settings.EarlyConfiguration;
+import io.holdfast.lock.spring.internal.settings.EarlyContext;
 import io.holdfast.lock.spring.internal.settings.Switch;
 import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
@@ -16,7 +16,7 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.condition.SearchStrategy;
 import org.springframework.boot.context.properties.bind.Binder;
-import org.springframework.context.ApplicationContext;
+import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.Role;
@@ -28,11 +28,7 @@ import org.springframework.context.annotation.Role;
 @AutoConfiguration(after = LockAutoConfiguration.class)
 @ConditionalOnBean(LockClient.class)
 @ConditionalOnSwitch(Switch.ANNOTATIONS)
-@Import({
-  LockAnnotationAutoConfiguration.AnnotationPostProcessors.class,
-  AutoProxyRegistrar.class,
-  ShutdownConfiguration.class
-})
+@Import({AutoProxyRegistrar.class, ShutdownConfiguration.class, EarlyContext.Registrar.class})
 public class LockAnnotationAutoConfiguration {
 
   @Bean
@@ -42,62 +38,49 @@ public class LockAnnotationAutoConfiguration {
   }
 
   /**
-   * The beans that Spring creates together with the post-processors. Not a component, because a
-   * scan would ignore the conditions of the outer class. Imported, because Spring finds no nested
-   * class for a subclass that is not a component.
+   * Each context has its own, also below a parent with locks: keys, handlers, clients and
+   * placeholders belong to the context of the locked bean.
    */
+  @Bean
+  @ConditionalOnMissingBean(search = SearchStrategy.CURRENT)
   @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
-  static class AnnotationPostProcessors extends EarlyConfiguration {
-
-    /** Applications with Spring 7's fully qualified name generator use names with this prefix. */
-    private static final String QUALIFIED =
-        "io.holdfast.lock.spring.autoconfigure.LockAnnotationAutoConfiguration.";
-
-    /**
-     * Each context has its own, also below a parent with locks: keys, handlers, clients and
-     * placeholders belong to the context of the locked bean. {@code UnusedPropertyCheck} needs the
-     * first name, also with a name generator.
-     */
-    @Bean({"holdfastLockAdvisor", QUALIFIED + "holdfastLockAdvisor"})
-    @ConditionalOnMissingBean(search = SearchStrategy.CURRENT)
-    @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
-    LockAdvisor holdfastLockAdvisor() {
-      ConfigurableListableBeanFactory beans = context().getBeanFactory();
-      ApplicationLockSettings settings = new ApplicationLockSettings(beans);
-      context().addApplicationListener(settings);
-      LockAdvisor advisor = new LockAdvisor(beans, settings, bean(ActiveCalls.class));
-      // Read from the environment, because the advisor is created before most beans and must not
-      // create the properties bean early.
-      advisor.setOrder(
-          Binder.get(context().getEnvironment())
-              .bind("holdfast.lock.annotation.order", Integer.class)
-              .orElse(LockAdvisor.DEFAULT_ORDER));
-      return advisor;
-    }
-
-    @Bean({"holdfastLockVerification", QUALIFIED + "holdfastLockVerification"})
-    @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
-    LockVerification holdfastLockVerification() {
-      return new LockVerification(context().getBeanFactory(), bean(LockAdvisor.class));
-    }
-
-    @Bean({"holdfastEarlyProxyScheduling", QUALIFIED + "holdfastEarlyProxyScheduling"})
-    @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
-    EarlyProxyScheduling holdfastEarlyProxyScheduling() {
-      return new EarlyProxyScheduling(context().getBeanFactory());
-    }
-
-    @Bean({"holdfastEarlyProxySchedulingUndo", QUALIFIED + "holdfastEarlyProxySchedulingUndo"})
-    @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
-    EarlyProxyScheduling.Undo holdfastEarlyProxySchedulingUndo() {
-      return new EarlyProxyScheduling.Undo(bean(EarlyProxyScheduling.class));
-    }
+  static LockAdvisor holdfastLockAdvisor(EarlyContext early) {
+    ConfigurableApplicationContext context = early.context();
+    ApplicationLockSettings settings = new ApplicationLockSettings(context.getBeanFactory());
+    context.addApplicationListener(settings);
+    LockAdvisor advisor =
+        new LockAdvisor(context.getBeanFactory(), settings, early.bean(ActiveCalls.class));
+    // Read from the environment, because the advisor is created before most beans and must not
+    // create the properties bean early.
+    advisor.setOrder(
+        Binder.get(context.getEnvironment())
+            .bind("holdfast.lock.annotation.order", Integer.class)
+            .orElse(LockAdvisor.DEFAULT_ORDER));
+    return advisor;
   }
 
   @Bean
-  LockedMethodReport holdfastLockedMethodReport(
-      LockVerification verification, LockAdvisor advisor, ApplicationContext context) {
-    return new LockedMethodReport(verification, advisor, context);
+  @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
+  static LockVerification holdfastLockVerification(EarlyContext early) {
+    return new LockVerification(early.context().getBeanFactory(), early.bean(LockAdvisor.class));
+  }
+
+  @Bean
+  static LockedMethodReport holdfastLockedMethodReport(
+      EarlyContext early, LockVerification verification, LockAdvisor advisor) {
+    return new LockedMethodReport(verification, advisor, early.context());
+  }
+
+  @Bean
+  @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
+  static EarlyProxyScheduling holdfastEarlyProxyScheduling(EarlyContext early) {
+    return new EarlyProxyScheduling(early.context().getBeanFactory());
+  }
+
+  @Bean
+  @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
+  static EarlyProxyScheduling.Undo holdfastEarlyProxySchedulingUndo(EarlyContext early) {
+    return new EarlyProxyScheduling.Undo(early.bean(EarlyProxyScheduling.class));
   }
 
   @Bean

@@ -4,7 +4,7 @@ import io.holdfast.lock.spring.MistakePolicy;
 import io.holdfast.lock.spring.internal.connection.JedisWarning;
 import io.holdfast.lock.spring.internal.mistakes.Mistakes;
 import io.holdfast.lock.spring.internal.settings.ConditionalOnSwitch;
-import io.holdfast.lock.spring.internal.settings.EarlyConfiguration;
+import io.holdfast.lock.spring.internal.settings.EarlyContext;
 import io.holdfast.lock.spring.internal.settings.Switch;
 import io.lettuce.core.RedisCredentialsProvider;
 import java.lang.reflect.Method;
@@ -34,7 +34,6 @@ import org.springframework.util.ReflectionUtils;
 /** The lock client, its properties and its checks. */
 @Configuration(proxyBeanMethods = false)
 @ConditionalOnSwitch(Switch.LOCKS)
-@Role(BeanDefinition.ROLE_INFRASTRUCTURE)
 @EnableConfigurationProperties(LockProperties.class)
 @ImportRuntimeHints(LockRuntimeHints.class)
 // The order matters: each of these applies only if the earlier ones have not created a client.
@@ -46,10 +45,11 @@ import org.springframework.util.ReflectionUtils;
   DedicatedRedisLockConfiguration.class,
   ApplicationRedisLockConfiguration.class,
   FallbackLockConfiguration.class,
-  ShutdownConfiguration.class
+  ShutdownConfiguration.class,
+  EarlyContext.Registrar.class
 })
 @SuppressWarnings("deprecation") // Lettuce 6 has only RedisCredentialsProvider.
-class LockClientConfiguration extends EarlyConfiguration {
+class LockClientConfiguration {
 
   private static final Logger LOG = LoggerFactory.getLogger(LockClientConfiguration.class);
   private static final String CREDENTIALS = "lockRedisCredentials";
@@ -63,8 +63,8 @@ class LockClientConfiguration extends EarlyConfiguration {
   /** Reads the environment, because post-processors need it before the properties bean exists. */
   @Bean
   @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
-  Mistakes holdfastMistakes() {
-    Binder binder = Binder.get(context().getEnvironment());
+  static Mistakes holdfastMistakes(EarlyContext early) {
+    Binder binder = Binder.get(early.context().getEnvironment());
     return new Mistakes(
         binder
             .bind("holdfast.lock.mistakes", MistakePolicy.class)
@@ -76,8 +76,8 @@ class LockClientConfiguration extends EarlyConfiguration {
 
   @Bean
   @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
-  ReleaseCheckProcessor holdfastReleaseCheck() {
-    return new ReleaseCheckProcessor(bean(Mistakes.class));
+  static ReleaseCheckProcessor holdfastReleaseCheck(EarlyContext early) {
+    return new ReleaseCheckProcessor(early.bean(Mistakes.class));
   }
 
   @Bean

@@ -15,18 +15,11 @@ import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.core.type.AnnotatedTypeMetadata;
 
-/**
- * Connection details from properties. {@link UnusedPropertyCheck} recognizes these beans by name.
- * The names are explicit, because an application's generator can replace the name of a method.
- */
+/** Connection details from properties. */
 @Configuration(proxyBeanMethods = false)
 class LockConnectionConfiguration {
 
-  /** Applications with Spring 7's fully qualified name generator use names with this prefix. */
-  private static final String QUALIFIED =
-      "io.holdfast.lock.spring.autoconfigure.LockConnectionConfiguration.";
-
-  @Bean({"holdfastLockRedisConnectionDetails", QUALIFIED + "holdfastLockRedisConnectionDetails"})
+  @Bean
   @Conditional(OnRedisCondition.class)
   @ConditionalOnMissingBean(LockRedisConnectionDetails.class)
   LockRedisConnectionDetails holdfastLockRedisConnectionDetails(
@@ -34,7 +27,7 @@ class LockConnectionConfiguration {
     return PropertiesConnectionDetails.redis(properties.redis(), bundles.getIfAvailable());
   }
 
-  @Bean({"holdfastRedLockConnectionDetails", QUALIFIED + "holdfastRedLockConnectionDetails"})
+  @Bean
   @Conditional(OnRedlockNodesCondition.class)
   @ConditionalOnMissingBean(RedLockConnectionDetails.class)
   RedLockConnectionDetails holdfastRedLockConnectionDetails(

@@ -77,8 +77,9 @@ enum LockDeployment {
     if (hasBean(FallbackLockConfiguration.class, beans)) {
       return Optional.of(requested).filter(found -> found != APPLICATION_REDIS);
     }
-    boolean hasOwnClient =
-        hasBean(LockClient.class, beans) && !beans.containsBeanDefinition("noOpLockClient");
+    BeanMethod noOpClient =
+        new BeanMethod(LockClient.class, "NoOpLockAutoConfiguration", "noOpLockClient");
+    boolean hasOwnClient = hasBean(LockClient.class, beans) && !noOpClient.isInUse(beans);
     return hasOwnClient ? Optional.of(OWN_CLIENT) : Optional.empty();
   }
 

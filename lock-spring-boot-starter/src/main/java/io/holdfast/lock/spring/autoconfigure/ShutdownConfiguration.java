@@ -3,35 +3,37 @@ package io.holdfast.lock.spring.autoconfigure;
 import io.holdfast.lock.spring.internal.lifecycle.ClientDestruction;
 import io.holdfast.lock.spring.internal.lifecycle.LockShutdown;
 import io.holdfast.lock.spring.internal.lifecycle.RestartableLockClient;
-import io.holdfast.lock.spring.internal.settings.EarlyConfiguration;
+import io.holdfast.lock.spring.internal.settings.EarlyContext;
 import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.context.SmartLifecycle;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.Role;
 
 /** Runs each step of the {@link LockShutdown} in its phase of the application's lifecycle. */
 @Configuration(proxyBeanMethods = false)
-@Role(BeanDefinition.ROLE_INFRASTRUCTURE)
-class ShutdownConfiguration extends EarlyConfiguration {
+@Import(EarlyContext.Registrar.class)
+class ShutdownConfiguration {
 
   /** After web servers and schedulers, and before the default phase of connection factories. */
   private static final int HOLDERS_PHASE = 1088;
 
+  /** A parameter for the context itself could receive a bean of the application with that type. */
   @Bean(LockShutdown.BEAN_NAME)
-  LockShutdown holdfastLockShutdown(LockProperties properties) {
-    return new LockShutdown(context(), properties.shutdown().waitForHolders());
+  static LockShutdown holdfastLockShutdown(EarlyContext early, LockProperties properties) {
+    return new LockShutdown(early.context(), properties.shutdown().waitForHolders());
   }
 
   /** Reads the environment, because the start may fail before the properties bean exists. */
   @Bean
   @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
-  ClientDestruction holdfastClientDestruction() {
+  static ClientDestruction holdfastClientDestruction(EarlyContext early) {
     return new ClientDestruction(
-        context().getBeanFactory(),
+        early.context().getBeanFactory(),
         () ->
-            Binder.get(context().getEnvironment())
+            Binder.get(early.context().getEnvironment())
                 .bindOrCreate("holdfast.lock.shutdown", LockProperties.Shutdown.class)
                 .waitForHolders());
   }

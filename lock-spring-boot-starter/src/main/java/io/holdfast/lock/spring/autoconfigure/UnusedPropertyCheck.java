@@ -10,7 +10,6 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.springframework.beans.factory.BeanFactoryUtils;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.core.env.Environment;
 import org.springframework.util.StringUtils;
@@ -112,16 +111,16 @@ final class UnusedPropertyCheck {
 
   private boolean hasOwnDetails(LockDeployment inUse) {
     return switch (inUse) {
-      case QUORUM -> hasOwnBean(RedLockConnectionDetails.class, "holdfastRedLockConnectionDetails");
+      case QUORUM ->
+          hasOwnDetails(RedLockConnectionDetails.class, "holdfastRedLockConnectionDetails");
       case SEPARATE_REDIS ->
-          hasOwnBean(LockRedisConnectionDetails.class, "holdfastLockRedisConnectionDetails");
+          hasOwnDetails(LockRedisConnectionDetails.class, "holdfastLockRedisConnectionDetails");
       case EMBEDDED, APPLICATION_REDIS, OWN_CLIENT -> false;
     };
   }
 
-  private boolean hasOwnBean(Class<?> type, String nameOfStarter) {
-    return Stream.of(BeanFactoryUtils.beanNamesForTypeIncludingAncestors(beans, type, true, false))
-        .anyMatch(name -> !name.equals(nameOfStarter));
+  private boolean hasOwnDetails(Class<?> type, String methodOfStarter) {
+    return new BeanMethod(type, "LockConnectionConfiguration", methodOfStarter).hasOtherBean(beans);
   }
 
   private void checkOneRedis(String reason, String... unused) {
@@ -141,8 +140,9 @@ final class UnusedPropertyCheck {
   }
 
   private void checkAdvisor() {
-    if (hasOwnBean(LockAdvisor.class, "holdfastLockAdvisor")
-        && !beans.containsBeanDefinition("holdfastLockAdvisor")) {
+    BeanMethod advisor =
+        new BeanMethod(LockAdvisor.class, "LockAnnotationAutoConfiguration", "holdfastLockAdvisor");
+    if (advisor.hasOtherBean(beans) && !advisor.isInUse(beans)) {
       warn(
           "the application has its own LockAdvisor bean",
           "fenced",

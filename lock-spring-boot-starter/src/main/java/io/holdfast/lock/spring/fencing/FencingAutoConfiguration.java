@@ -7,7 +7,7 @@ import io.holdfast.lock.spring.autoconfigure.LockProperties;
 import io.holdfast.lock.spring.autoconfigure.LockSetupException;
 import io.holdfast.lock.spring.internal.call.FencedCalls;
 import io.holdfast.lock.spring.internal.settings.ConditionalOnSwitch;
-import io.holdfast.lock.spring.internal.settings.EarlyConfiguration;
+import io.holdfast.lock.spring.internal.settings.EarlyContext;
 import io.holdfast.lock.spring.internal.settings.Switch;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.BeanDefinition;
@@ -161,7 +161,7 @@ import org.springframework.util.function.SingletonSupplier;
 @AutoConfiguration(after = LockAnnotationAutoConfiguration.class)
 @ConditionalOnBean(LockClient.class)
 @ConditionalOnSwitch(Switch.ANNOTATIONS)
-@Import(FencingAutoConfiguration.FencingPostProcessors.class)
+@Import(EarlyContext.Registrar.class)
 @ImportRuntimeHints({FencedConnection.Hints.class, MyBatisCaches.Hints.class})
 public class FencingAutoConfiguration {
 
@@ -172,46 +172,34 @@ public class FencingAutoConfiguration {
     return new FencedMethods(beans, locks);
   }
 
-  /**
-   * The beans that Spring creates together with the post-processors. Not a component, because a
-   * scan would ignore the conditions of the outer class. Imported, because Spring finds no nested
-   * class for a subclass that is not a component.
-   */
+  /** Reads the environment, because the bean of the properties must not be created so early. */
+  @Bean
   @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
-  static class FencingPostProcessors extends EarlyConfiguration {
-
-    /** Applications with Spring 7's fully qualified name generator use names with this prefix. */
-    private static final String QUALIFIED =
-        "io.holdfast.lock.spring.fencing.FencingAutoConfiguration.";
-
-    /** Reads the environment, because the bean of the properties must not be created so early. */
-    @Bean({"holdfastFencingClaims", QUALIFIED + "holdfastFencingClaims"})
-    @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
-    Claims holdfastFencingClaims(ObjectProvider<FencedCalls.TransactionalTests> tests) {
-      LockProperties.Fencing settings =
-          Binder.get(context().getEnvironment())
-              .bindOrCreate("holdfast.lock.fencing", LockProperties.Fencing.class);
-      SingletonSupplier<FencedCalls.TransactionalTests> test =
-          SingletonSupplier.of(() -> tests.getIfAvailable(() -> () -> false));
-      try {
-        return new Claims(settings.table(), settings.timeout(), () -> test.obtain().isActive());
-      } catch (IllegalArgumentException e) {
-        throw new LockSetupException(
-            "A property of holdfast.lock.fencing is invalid: %s.".formatted(e.getMessage()),
-            "Correct its value.",
-            e);
-      }
+  static Claims holdfastFencingClaims(
+      EarlyContext early, ObjectProvider<FencedCalls.TransactionalTests> tests) {
+    LockProperties.Fencing settings =
+        Binder.get(early.context().getEnvironment())
+            .bindOrCreate("holdfast.lock.fencing", LockProperties.Fencing.class);
+    SingletonSupplier<FencedCalls.TransactionalTests> test =
+        SingletonSupplier.of(() -> tests.getIfAvailable(() -> () -> false));
+    try {
+      return new Claims(settings.table(), settings.timeout(), () -> test.obtain().isActive());
+    } catch (IllegalArgumentException e) {
+      throw new LockSetupException(
+          "A property of holdfast.lock.fencing is invalid: %s.".formatted(e.getMessage()),
+          "Correct its value.",
+          e);
     }
+  }
 
-    /**
-     * Uses no bean of the application until the first data source exists: all pass this processor.
-     */
-    @Bean({"holdfastFencedDataSourceProcessor", QUALIFIED + "holdfastFencedDataSourceProcessor"})
-    @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
-    FencedDataSourceProcessor holdfastFencedDataSourceProcessor(
-        ObjectProvider<FencedMethods> methods) {
-      return new FencedDataSourceProcessor(methods::getObject, bean(Claims.class));
-    }
+  /**
+   * Uses no bean of the application until the first data source exists: all pass this processor.
+   */
+  @Bean
+  @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
+  static FencedDataSourceProcessor holdfastFencedDataSourceProcessor(
+      EarlyContext early, ObjectProvider<FencedMethods> methods) {
+    return new FencedDataSourceProcessor(methods::getObject, early.bean(Claims.class));
   }
 
   @Bean

@@ -13,11 +13,7 @@ import org.springframework.context.annotation.Primary;
 @AutoConfiguration(before = LockAutoConfiguration.class)
 class NoOpLockAutoConfiguration {
 
-  /**
-   * {@code LockDeployment} needs the first name. Applications with Spring 7's fully qualified name
-   * generator use the second.
-   */
-  @Bean({"noOpLockClient", "io.holdfast.lock.spring.test.NoOpLockAutoConfiguration.noOpLockClient"})
+  @Bean
   @Primary
   LockClient noOpLockClient() {
     return DefaultLockClient.create(

@@ -72,6 +72,18 @@ class AotTest {
   }
 
   @Test
+  void address_afterABuildWithQualifiedBeanNames_causesNoWarning(CapturedOutput output)
+      throws Exception {
+    assertThat(
+            buildAndRun(
+                addressOfLocks,
+                "holdfast.lock.redis.uri=any",
+                ReportingApplication.QUALIFIED_NAMES))
+        .startsWith("locked at [locks/holdfast:{report}]");
+    assertThat(output).doesNotContain("UnusedPropertyCheck");
+  }
+
+  @Test
   @Tag("slow")
   void address_afterABuildWithEmbeddedLocks_isAnError(CapturedOutput output) throws Exception {
     assertThat(buildAndRun(addressOfLocks, "holdfast.lock.embedded=true"))

@@ -86,7 +86,6 @@ class OwnClassPathTest extends LockFixture {
               "LockSetupException",
               "LockClientConfiguration",
               "DisabledAnnotationWarning",
-              "EarlyConfiguration",
               "ConditionalOnSwitch",
               "OnSwitchCondition",
               "Switch",

@@ -9,9 +9,12 @@ import io.holdfast.lock.spring.fencing.FencingAutoConfiguration;
 import io.holdfast.lock.spring.integration.IntegrationLockAutoConfiguration;
 import io.holdfast.lock.spring.shedlock.ShedLockAutoConfiguration;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.StringJoiner;
 import java.util.function.Supplier;
+import org.springframework.beans.BeanUtils;
+import org.springframework.beans.factory.support.BeanNameGenerator;
 import org.springframework.boot.Banner;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.SpringApplicationAotProcessor;
@@ -21,12 +24,14 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.FullyQualifiedAnnotationBeanNameGenerator;
 import org.springframework.context.aot.AbstractAotProcessor;
 import org.springframework.core.env.Environment;
 import org.springframework.core.env.MapPropertySource;
 import org.springframework.core.env.StandardEnvironment;
 import org.springframework.core.env.SystemEnvironmentPropertySource;
 import org.springframework.data.redis.connection.lettuce.LettuceConnectionFactory;
+import org.springframework.util.ClassUtils;
 
 /** An application that reports what its settings have done. {@link AotBuild} builds and runs it. */
 @Configuration(proxyBeanMethods = false)
@@ -41,6 +46,9 @@ public class ReportingApplication {
 
   /** The port of the application's own Redis, if it has one. */
   static final String CACHE_PORT = "cache.port";
+
+  /** The argument of a build that names beans after their classes. */
+  static final String QUALIFIED_NAMES = "qualified-names";
 
   /** Has a locked method. */
   public static class Worker {
@@ -73,7 +81,22 @@ public class ReportingApplication {
   }
 
   public static void main(String[] arguments) {
-    application().run(arguments);
+    SpringApplication application = application();
+    if (List.of(arguments).contains("--" + QUALIFIED_NAMES)) {
+      application.setBeanNameGenerator(qualifiedNames());
+    }
+    application.run(arguments);
+  }
+
+  /** Only the generator of Spring 7 also names the beans of methods. */
+  private static BeanNameGenerator qualifiedNames() {
+    String newest =
+        "org.springframework.context.annotation.FullyQualifiedConfigurationBeanNameGenerator";
+    ClassLoader loader = ReportingApplication.class.getClassLoader();
+    return ClassUtils.isPresent(newest, loader)
+        ? BeanUtils.instantiateClass(
+            ClassUtils.resolveClassName(newest, loader), BeanNameGenerator.class)
+        : new FullyQualifiedAnnotationBeanNameGenerator();
   }
 
   /** Processes the application ahead of time into a directory, as a build does. */

@@ -31,10 +31,12 @@ import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.boot.test.util.TestPropertyValues;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.annotation.AnnotationBeanNameGenerator;
 import org.springframework.context.annotation.AnnotationConfigUtils;
 import org.springframework.context.support.GenericApplicationContext;
 import org.springframework.data.redis.connection.lettuce.LettuceConnectionFactory;
 import org.springframework.util.ClassUtils;
+import org.springframework.util.StringUtils;
 
 /**
  * Where the locks are, for each combination of settings and beans. A late setting or bean appears
@@ -43,6 +45,8 @@ import org.springframework.util.ClassUtils;
 @ExtendWith(OutputCaptureExtension.class)
 @Tag("ci")
 class DeploymentChoiceTest extends LockFixture {
+
+  private static final String NO_OP = "io.holdfast.lock.spring.test.NoOpLockAutoConfiguration";
 
   /** The servers that each source names. */
   private static final Map<String, List<InMemoryRedis>> SERVERS = new HashMap<>();
@@ -160,27 +164,50 @@ class DeploymentChoiceTest extends LockFixture {
     assertThat(output).doesNotContain("PropertyCheck");
   }
 
+  /** An alias would not do: applications also read and override definitions by their names. */
   @ParameterizedTest
   @MethodSource("generators")
-  void ownBeanNameGenerator_keepsTheQualifiedNamesOfBeans(Class<?> generator) {
+  void ownBeanNameGenerator_namesTheDefinitionsOfBeans(Class<?> generator) {
     String annotations = LockAnnotationAutoConfiguration.class.getName();
     String fencing = FencingAutoConfiguration.class.getName();
     String connection = "io.holdfast.lock.spring.autoconfigure.LockConnectionConfiguration";
-    with("uri")
+    List<String> names =
+        Stream.of(
+                annotations + ".holdfastLockAdvisor",
+                annotations + ".holdfastLockVerification",
+                annotations + ".holdfastEarlyProxyScheduling",
+                annotations + ".holdfastEarlyProxySchedulingUndo",
+                fencing + ".holdfastFencingClaims",
+                fencing + ".holdfastFencedDataSourceProcessor",
+                connection + ".holdfastLockRedisConnectionDetails",
+                connection + ".holdfastRedLockConnectionDetails",
+                NO_OP + ".noOpLockClient")
+            .map(
+                name ->
+                    generator == AnnotationBeanNameGenerator.class
+                        ? StringUtils.unqualify(name)
+                        : name)
+            .toList();
+    with("uri nodes")
         .withConfiguration(
             AutoConfigurations.of(
-                LockAnnotationAutoConfiguration.class, FencingAutoConfiguration.class))
+                ClassUtils.resolveClassName(NO_OP, null),
+                LockAnnotationAutoConfiguration.class,
+                FencingAutoConfiguration.class))
         .withInitializer(context -> use(generator, context))
-        .run(
-            context ->
-                assertThat(context)
-                    .hasBean(annotations + ".holdfastLockAdvisor")
-                    .hasBean(annotations + ".holdfastLockVerification")
-                    .hasBean(annotations + ".holdfastEarlyProxyScheduling")
-                    .hasBean(annotations + ".holdfastEarlyProxySchedulingUndo")
-                    .hasBean(fencing + ".holdfastFencingClaims")
-                    .hasBean(fencing + ".holdfastFencedDataSourceProcessor")
-                    .hasBean(connection + ".holdfastLockRedisConnectionDetails"));
+        .run(context -> assertThat(context.getBeanDefinitionNames()).containsAll(names));
+  }
+
+  @ParameterizedTest
+  @MethodSource("generators")
+  void ownBeanNameGenerator_withNoOpLocks_causesNoWarning(
+      Class<?> generator, CapturedOutput output) {
+    with("uri")
+        .withConfiguration(AutoConfigurations.of(ClassUtils.resolveClassName(NO_OP, null)))
+        .withPropertyValues("holdfast.lock.key-prefix=shop")
+        .withInitializer(context -> use(generator, context))
+        .run(context -> assertThat(context).hasBean("noOpLockClient"));
+    assertThat(output).doesNotContain("PropertyCheck");
   }
 
   private static void use(Class<?> generator, ConfigurableApplicationContext context) {

@@ -135,6 +135,43 @@ class ShutdownTest extends LockFixture {
   }
 
   @Test
+  void heldLease_inAnApplicationWithAContextAsABean_isAwaited() {
+    working()
+        .withBean("context", ConfigurableApplicationContext.class, ShutdownTest::otherContext)
+        .run(
+            context -> {
+              LockClient locks = context.getBean(LockClient.class);
+              CompletableFuture<Lease> acquired = new CompletableFuture<>();
+              CompletableFuture<Void> end = new CompletableFuture<>();
+              Future<Void> holder =
+                  threads.submit(
+                      () -> {
+                        try (Lease lease = locks.lock("running").acquire()) {
+                          acquired.complete(lease);
+                          return end.join();
+                        }
+                      });
+              Lease lease = acquired.join();
+
+              var closed = runUntilItWaits(context.getSourceApplicationContext()::close, threads);
+              boolean isRunning = context.isRunning();
+              boolean isHeld = lease.isHeld();
+              end.complete(null);
+              holder.get();
+              closed.join();
+
+              assertThat(isRunning).as("the application's beans still run").isTrue();
+              assertThat(isHeld).as("the lease is held").isTrue();
+            });
+  }
+
+  private static ConfigurableApplicationContext otherContext() {
+    ConfigurableApplicationContext other = new GenericApplicationContext();
+    other.refresh();
+    return other;
+  }
+
+  @Test
   @ExtendWith(OutputCaptureExtension.class)
   void runningCall_isLoggedBeforeTheShutdownWaitsForIt(CapturedOutput output) {
     CountDownLatch begun = new CountDownLatch(1);
