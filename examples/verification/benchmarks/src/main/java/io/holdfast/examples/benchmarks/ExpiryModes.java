@@ -94,7 +94,7 @@ final class ExpiryModes implements Case {
     }
   }
 
-  private static double heap(String mode, int keys) {
+  private static double heap(String mode, int keys) throws InterruptedException {
     try (InMemoryRedis server = start(mode)) {
       long before = Usage.heapBytes();
       RedisClient client = RedisClient.create(server.uri());

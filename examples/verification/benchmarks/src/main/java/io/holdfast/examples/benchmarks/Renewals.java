@@ -98,16 +98,13 @@ final class Renewals implements Case {
   }
 
   /**
-   * Measures only the second half of the time: the first half includes the client's one-time
-   * initialization and garbage of earlier cases.
+   * Measures only the second half of the leases: the first includes the client's initialization.
    */
   private static double bytesOfEach(LeaseHolder holding, int leases) throws Exception {
     int half = leases / 2;
     holding.acquire(leases - half);
-    Pause.of(LEASE_TIME.dividedBy(3));
     long before = Usage.heapBytes();
     holding.acquire(half);
-    Pause.of(LEASE_TIME.dividedBy(3));
     return Math.max(0, Usage.heapBytes() - before) / (double) half;
   }
 

@@ -65,7 +65,8 @@ final class ServerStart implements Case {
     }
   }
 
-  private static void startMany(Series times, Series heap) throws IOException {
+  private static void startMany(Series times, Series heap)
+      throws IOException, InterruptedException {
     long heapBefore = Usage.heapBytes();
     List<InMemoryRedis> servers = new ArrayList<>();
     try {

@@ -4,6 +4,7 @@ import com.sun.management.OperatingSystemMXBean;
 import com.sun.management.ThreadMXBean;
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryMXBean;
+import java.time.Duration;
 
 /**
  * The resources that this JVM has used until a moment. The allocation includes only threads that
@@ -15,8 +16,7 @@ import java.lang.management.MemoryMXBean;
  */
 record Usage(long nanos, long cpuNanos, long allocatedBytes) {
 
-  private static final int MAX_COLLECTIONS = 10;
-  private static final long NOTHING_MORE = 20_000;
+  private static final int COLLECTIONS = 4;
   private static final ThreadMXBean THREADS = (ThreadMXBean) ManagementFactory.getThreadMXBean();
   private static final OperatingSystemMXBean SYSTEM =
       (OperatingSystemMXBean) ManagementFactory.getOperatingSystemMXBean();
@@ -42,17 +42,17 @@ record Usage(long nanos, long cpuNanos, long allocatedBytes) {
     return nanos / 1e9;
   }
 
-  /** The used heap after garbage collections that free no more memory. */
-  static long heapBytes() {
-    long used = Long.MAX_VALUE;
-    for (int i = 0; i < MAX_COLLECTIONS; i++) {
+  /**
+   * The lowest used heap after several garbage collections within a second. One reading can include
+   * requests in progress, and megabytes of a closed client that only a later collection frees.
+   */
+  static long heapBytes() throws InterruptedException {
+    long lowest = Long.MAX_VALUE;
+    for (int i = 0; i < COLLECTIONS; i++) {
+      Pause.of(Duration.ofSeconds(1).dividedBy(COLLECTIONS));
       MEMORY.gc();
-      long left = MEMORY.getHeapMemoryUsage().getUsed();
-      if (left > used - NOTHING_MORE) {
-        return left;
-      }
-      used = left;
+      lowest = Math.min(lowest, MEMORY.getHeapMemoryUsage().getUsed());
     }
-    return used;
+    return lowest;
   }
 }
