@@ -206,7 +206,12 @@ class DeploymentChoiceTest extends LockFixture {
         .withConfiguration(AutoConfigurations.of(ClassUtils.resolveClassName(NO_OP, null)))
         .withPropertyValues("holdfast.lock.key-prefix=shop")
         .withInitializer(context -> use(generator, context))
-        .run(context -> assertThat(context).hasBean("noOpLockClient"));
+        .run(
+            context ->
+                assertThat(context.getBeanNamesForType(LockClient.class))
+                    .singleElement()
+                    .asString()
+                    .endsWith("noOpLockClient"));
     assertThat(output).doesNotContain("PropertyCheck");
   }
 
