@@ -105,7 +105,7 @@ final class Renewals implements Case {
     holding.acquire(leases - half);
     long before = Usage.heapBytes();
     holding.acquire(half);
-    return Math.max(0, Usage.heapBytes() - before) / (double) half;
+    return (double) (Usage.heapBytes() - before) / half;
   }
 
   private static Row againstRedisson(Series found) {
