@@ -56,7 +56,11 @@ public final class EarlyContext extends ApplicationObjectSupport
     ownName = name;
   }
 
-  /** Adds the argument to the definitions, because no annotation of a parameter does that. */
+  /**
+   * Adds the argument to the definitions, because no annotation of a parameter does that. If a
+   * later post-processor changes such a definition to a method without parameters, it must remove
+   * the argument, or the start fails.
+   */
   @Override
   public void postProcessBeanFactory(ConfigurableListableBeanFactory beans) {
     for (String name : beans.getBeanDefinitionNames()) {
