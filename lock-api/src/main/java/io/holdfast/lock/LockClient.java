@@ -99,6 +99,10 @@ public interface LockClient extends AutoCloseable {
    * Lease#fencingToken(String) fencing token}; {@link Lease#fencingToken()} returns the greatest
    * token. In a cluster the mutexes may be in different slots.
    *
+   * <p>If the backend is slow, the call can take longer than the wait time, because it waits for
+   * the reply for each mutex. With a fixed lease, it may then also wait for a renewal of the
+   * mutexes, for at most two request timeouts and a second.
+   *
    * @param names the names of 1 to 1,000 mutexes; order and duplicates do not matter
    * @param options the options for each acquisition; a fixed lease must be longer than the total
    *     wait time

@@ -30,7 +30,9 @@ import org.jspecify.annotations.Nullable;
  * leases. If a lease is lost while the others are being acquired, everything starts again.
  *
  * <p>A fixed lease time and the maximum hold time count from the grant of the last mutex. So fixed
- * leases that have waited for it are renewed once.
+ * leases that have waited for it are renewed once. That renewal may outlast the deadline by more
+ * than one request timeout, because it can wait for a verification in flight and for the renewals
+ * of other leases.
  */
 final class MultiAcquisition implements PendingOperation<Outcome> {
 

@@ -35,6 +35,11 @@ class MultiLockTest {
   private static final List<String> NAMES = List.of("a", "b");
   private static final LockOptions FOUR_SECONDS =
       LockOptions.builder().fixedLease(Duration.ofSeconds(4)).build();
+  private static final LockOptions SHORT_WAIT =
+      LockOptions.builder()
+          .fixedLease(Duration.ofMinutes(1))
+          .waitTime(Duration.ofMillis(3_100))
+          .build();
 
   private final EngineFixture fixture = new EngineFixture();
 
@@ -57,6 +62,10 @@ class MultiLockTest {
     fixture.runtime.advance(Duration.ofSeconds(3));
     release(held);
     return waiter;
+  }
+
+  private Duration renewalLimit() {
+    return fixture.backend.requestTimeout().multipliedBy(2).plusSeconds(1);
   }
 
   private void assertLastsFourSeconds(CompletableFuture<Lease> waiter) {
@@ -114,6 +123,30 @@ class MultiLockTest {
     assertThatThrownBy(() -> waiter.getNow(null))
         .hasCauseInstanceOf(LockUnavailableException.class);
     assertThat(fixture.store.isAnythingHeld()).isFalse();
+  }
+
+  /** A healthy renewal can take that long: it waits for a verification and for other renewals. */
+  @Test
+  void fixedLease_whoseRenewalIsConfirmedJustWithinItsLimit_isGrantedAfterTheWaitTime() {
+    CompletableFuture<Lease> waiter = acquireAfterWaiting(SHORT_WAIT);
+    fixture.backend.inject(Fault.DELAYS_REPLY);
+    fixture.runtime.advance(renewalLimit().minusMillis(1));
+
+    fixture.backend.inject(Fault.NONE);
+    fixture.backend.sendDelayedReplies();
+
+    assertThat(fixture.runtime.granted(waiter).isHeld()).isTrue();
+  }
+
+  @Test
+  void fixedLease_whoseRenewalHasNoReply_failsAfterTwoRequestTimeoutsAndASecond() {
+    CompletableFuture<Lease> waiter = acquireAfterWaiting(SHORT_WAIT);
+    fixture.backend.inject(Fault.DELAYS_REPLY);
+
+    fixture.runtime.advance(renewalLimit());
+
+    assertThatThrownBy(() -> waiter.getNow(null))
+        .hasCauseInstanceOf(LockUnavailableException.class);
   }
 
   @Test
