@@ -169,7 +169,7 @@ final class Worker {
   Attempt acquire(Want want, LockOptions options, boolean isFixed) {
     waiting++;
     Judge.Waiting request = world.judge().waits(name, want, options.waitTime());
-    long limit = machine.nanoTime() + options.waitTime().toNanos() + slackNanos(want);
+    long limit = machine.nanoTime() + options.waitTime().toNanos() + slackNanos(want, options);
     world.trace().event(name, "wants " + want, 0);
     int pauses = machine.pauses();
     Attempt attempt = Attempt.start(want, locks, options, (task, nanos) -> later(nanos, task));
@@ -204,7 +204,8 @@ final class Worker {
     Duration waitTime = Duration.ofNanos(world.schedule().patienceNanos());
     LockOptions options =
         LockOptions.builder().leaseTime(world.schedule().leaseTime()).waitTime(waitTime).build();
-    long limit = machine.nanoTime() + waitTime.toNanos() + slackNanos(want) + HOLDER_LOOKUP_NANOS;
+    long limit =
+        machine.nanoTime() + waitTime.toNanos() + slackNanos(want, options) + HOLDER_LOOKUP_NANOS;
     for (int i = 0; i < Fault.TimeoutBurst.CALLS; i++) {
       waiting++;
       want.lock(locks, "burst-" + i % names, options)
@@ -281,14 +282,26 @@ final class Worker {
   }
 
   /** Returns the time for at least one request and its reply, for each part of a multi-lock. */
-  private long slackNanos(Want want) {
+  private long slackNanos(Want want, LockOptions options) {
     long oneRequest =
         world.schedule().kind().isOneServer()
             ? world.schedule().requestTimeout().toNanos()
             : world.schedule().quorumRequestNanos();
     return CALLBACK_NANOS
         + world.schedule().backlogNanos()
-        + oneRequest * (want == Want.MULTI_LOCK ? 2 : 1);
+        + (want == Want.MULTI_LOCK
+            ? 2 * oneRequest + renewalNanos(options, oneRequest)
+            : oneRequest);
+  }
+
+  /**
+   * Returns how long a multi-lock may wait for the renewal of its fixed leases: until they end, but
+   * at most two request timeouts and a second.
+   */
+  private static long renewalNanos(LockOptions options, long oneRequest) {
+    return options.isRenewed()
+        ? 0
+        : Math.min(options.leaseTime().toNanos(), 2 * oneRequest + 1_000 * MILLI);
   }
 
   private void work(Attempt attempt, Lease lease, Judge.Grant grant) {

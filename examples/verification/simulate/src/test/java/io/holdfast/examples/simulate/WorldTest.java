@@ -33,6 +33,14 @@ class WorldTest {
     assertThat(new World(schedule, false).run().trace().digest()).isEqualTo(once);
   }
 
+  /** A multi-lock without a wait time gets its parts slowly, and their renewal is held up. */
+  @Test
+  void world_whoseFixedMultiLockWaitsForItsRenewal_hasNoViolations() {
+    Schedule schedule = Schedule.ofServerless(660_179_258_278L);
+
+    assertThat(new World(schedule, false).run().violations()).isEmpty();
+  }
+
   @Test
   void world_withoutRecording_hasSameDigest() {
     Verdict recorded = new World(Schedule.of(7, false), true).run();
