@@ -264,6 +264,11 @@ final class Judge {
       return want.kind().family() == other.want().kind().family();
     }
 
+    /** The judge does not see when a multi-lock gets each part, so it cannot check its turn. */
+    boolean isForOneLock() {
+      return want != Want.MULTI_LOCK;
+    }
+
     boolean fitsBeside(Waiting other) {
       return (long) want.kind().permits() + other.want.kind().permits() <= want.kind().capacity();
     }
@@ -295,7 +300,7 @@ final class Judge {
   Waiting waits(String client, Want want, Duration waitTime) {
     long now = timeline.nowNanos();
     Waiting request = new Waiting(client, want, now, now + waitTime.toNanos());
-    if (schedule.kind() == Schedule.Kind.ONE_SERVER_CALM && want != Want.MULTI_LOCK) {
+    if (schedule.kind() == Schedule.Kind.ONE_SERVER_CALM) {
       waiting.add(request);
     }
     return request;
@@ -318,6 +323,8 @@ final class Judge {
     long now = timeline.nowNanos();
     for (Waiting earlier : List.copyOf(waiting)) {
       if (earlier.isForSameLock(request)
+          && earlier.isForOneLock()
+          && request.isForOneLock()
           && earlier.sinceNanos() + driftNanos(now - earlier.sinceNanos()) + ON_THE_WAY_NANOS
               < request.sinceNanos()
           && !earlier.mayHaveEnded(now)

@@ -19,9 +19,13 @@ class JudgeTest {
           new Trace(timeline, false));
 
   private void grantSecondAfter(long millis) {
-    judge.waits("first", Want.WRITER, Duration.ofSeconds(1));
+    grantSecondAfter(millis, Want.WRITER);
+  }
+
+  private void grantSecondAfter(long millis, Want want) {
+    judge.waits("first", want, Duration.ofSeconds(1));
     timeline.runUntil(100 * MILLI);
-    Judge.Waiting second = judge.waits("second", Want.WRITER, Duration.ofSeconds(10));
+    Judge.Waiting second = judge.waits("second", want, Duration.ofSeconds(10));
     timeline.runUntil(millis * MILLI);
     judge.waitsNoLonger(second, true);
     timeline.runUntil(999 * MILLI);
@@ -53,5 +57,28 @@ class JudgeTest {
     grantSecondAfter(900);
 
     assertThat(judge.violations()).isEmpty();
+  }
+
+  @Test
+  void firstWaiter_behindAMultiLockThatHasJustTimedOut_isNotReportedAsOvertaken() {
+    Judge.Waiting head = judge.waits("first", Want.MULTI_LOCK, Duration.ofMillis(899));
+    timeline.runUntil(MILLI);
+    timeline.after(898 * MILLI, () -> judge.waitsNoLonger(head, false));
+
+    grantSecondAfter(900, Want.MUTEX);
+
+    assertThat(judge.violations()).isEmpty();
+  }
+
+  @Test
+  void firstWaiter_behindAMultiLockThatStillWaits_isReportedAsOvertaken() {
+    judge.waits("first", Want.MULTI_LOCK, Duration.ofSeconds(10));
+    timeline.runUntil(MILLI);
+
+    grantSecondAfter(900, Want.MUTEX);
+
+    assertThat(judge.violations())
+        .extracting(Violation::invariant)
+        .containsExactly(Violation.Invariant.FIRST_COME_FIRST_SERVED);
   }
 }
