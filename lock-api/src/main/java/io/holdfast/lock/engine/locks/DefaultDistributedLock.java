@@ -20,7 +20,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
 import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.Lock;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -169,12 +171,24 @@ final class DefaultDistributedLock implements OwnableLock {
         engine.callbacks, outcome -> leaseOrEmpty(acquisition, outcome, site));
   }
 
-  /** Changes threads itself, because a grant or a release can arrive before its handler is set. */
+  /**
+   * Changes threads itself, because a grant or a release can arrive before its handler is set. The
+   * caller can cancel while the work waits for its thread; then the work does not start.
+   */
   @Override
   public <T> CompletionStage<T> withLeaseAsync(
       Function<? super Lease, ? extends CompletionStage<T>> work) {
-    return OwnableLock.super.withLeaseAsync(
-        lease -> engine.callbacks.call(() -> work.apply(lease)));
+    // Until this method returns, the caller has nothing to cancel.
+    AtomicReference<CompletableFuture<T>> returned = new AtomicReference<>();
+    Function<Lease, CompletionStage<T>> start =
+        lease -> {
+          CompletableFuture<T> result = returned.get();
+          return result != null && result.isDone() ? result : work.apply(lease);
+        };
+    CompletionStage<T> scope =
+        OwnableLock.super.withLeaseAsync(lease -> engine.callbacks.call(() -> start.apply(lease)));
+    returned.set(scope.toCompletableFuture());
+    return scope;
   }
 
   /**

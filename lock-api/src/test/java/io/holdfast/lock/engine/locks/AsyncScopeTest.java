@@ -12,7 +12,11 @@ import io.holdfast.lock.testkit.MemoryBackend;
 import io.holdfast.lock.testkit.VirtualRuntime;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class AsyncScopeTest {
 
@@ -128,6 +132,34 @@ class AsyncScopeTest {
     result.cancel(false);
     other.release();
 
+    assertThat(store.isHeld(NAME)).isFalse();
+  }
+
+  /** The first callback delivers the grant, and the second one starts the work. */
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2})
+  void cancel_betweenTheGrantAndTheWork_releasesTheLock_andTheWorkDoesNotStart(int callback) {
+    Lease other = lock.acquireAsync().toCompletableFuture().join();
+    AtomicBoolean hasStarted = new AtomicBoolean();
+    CompletableFuture<String> result =
+        lock.withLeaseAsync(
+                lease -> {
+                  hasStarted.set(true);
+                  return work;
+                })
+            .toCompletableFuture();
+    AtomicInteger callbacks = new AtomicInteger();
+    runtime.beforeCallbacks(
+        () -> {
+          if (callbacks.incrementAndGet() == callback) {
+            result.cancel(false);
+          }
+        });
+
+    other.release();
+
+    assertThat(result).isCancelled();
+    assertThat(hasStarted).isFalse();
     assertThat(store.isHeld(NAME)).isFalse();
   }
 
