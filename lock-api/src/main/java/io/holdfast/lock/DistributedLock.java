@@ -179,7 +179,8 @@ public interface DistributedLock {
    * work returns has completed, normally or not. Then the returned stage completes in the same way,
    * or with a {@link LeaseLostException} if the work succeeded but the lease was lost. Cancelling
    * the {@linkplain CompletionStage#toCompletableFuture() future} of the returned stage cancels a
-   * pending acquisition; work that has already started continues, and the lease stays held.
+   * pending acquisition, and work that has not started never starts. Work that has already started
+   * continues, and the lease stays held.
    *
    * @param work the work, which starts on a callback thread and receives the lease
    * @param <T> the type of the result

@@ -101,7 +101,7 @@ public interface LockClient extends AutoCloseable {
    *
    * <p>If the backend is slow, the call can take longer than the wait time, because it waits for
    * the reply for each mutex. With a fixed lease, it may then also wait for a renewal of the
-   * mutexes, for at most two request timeouts and a second.
+   * mutexes, for at most two request timeouts and a second, not counting pauses of this process.
    *
    * @param names the names of 1 to 1,000 mutexes; order and duplicates do not matter
    * @param options the options for each acquisition; a fixed lease must be longer than the total
