@@ -296,10 +296,10 @@ final class Worker {
 
   /**
    * Returns how long a multi-lock may wait for the renewal of its fixed leases: until they end, but
-   * at most two request timeouts and a second.
+   * at most two request timeouts and a second. Without faults it needs no extra time.
    */
-  private static long renewalNanos(LockOptions options, long oneRequest) {
-    return options.isRenewed()
+  private long renewalNanos(LockOptions options, long oneRequest) {
+    return options.isRenewed() || world.schedule().kind() == Schedule.Kind.ONE_SERVER_CALM
         ? 0
         : Math.min(options.leaseTime().toNanos(), 2 * oneRequest + 1_000 * MILLI);
   }
