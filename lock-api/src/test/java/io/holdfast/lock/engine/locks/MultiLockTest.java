@@ -112,19 +112,6 @@ class MultiLockTest {
     assertLastsFourSeconds(waiter);
   }
 
-  @Test
-  void fixedLease_whoseFirstPartCannotBeRenewed_failsAndReleasesAllParts() {
-    CompletableFuture<Lease> waiter =
-        acquireAfterWaiting(LockOptions.builder().fixedLease(Duration.ofMinutes(1)).build());
-
-    fixture.backend.inject(Fault.DELAYS_REPLY);
-    fixture.runtime.advance(Duration.ofSeconds(5));
-
-    assertThatThrownBy(() -> waiter.getNow(null))
-        .hasCauseInstanceOf(LockUnavailableException.class);
-    assertThat(fixture.store.isAnythingHeld()).isFalse();
-  }
-
   /** A healthy renewal can take that long: it waits for a verification and for other renewals. */
   @Test
   void fixedLease_whoseRenewalIsConfirmedJustWithinItsLimit_isGrantedAfterTheWaitTime() {
@@ -139,7 +126,7 @@ class MultiLockTest {
   }
 
   @Test
-  void fixedLease_whoseRenewalHasNoReply_failsAfterTwoRequestTimeoutsAndASecond() {
+  void fixedLease_whoseRenewalHasNoReply_failsAtItsLimitAndReleasesAllParts() {
     CompletableFuture<Lease> waiter = acquireAfterWaiting(SHORT_WAIT);
     fixture.backend.inject(Fault.DELAYS_REPLY);
 
@@ -147,6 +134,7 @@ class MultiLockTest {
 
     assertThatThrownBy(() -> waiter.getNow(null))
         .hasCauseInstanceOf(LockUnavailableException.class);
+    assertThat(fixture.store.isAnythingHeld()).isFalse();
   }
 
   @Test
