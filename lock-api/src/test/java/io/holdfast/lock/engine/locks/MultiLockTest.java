@@ -112,6 +112,20 @@ class MultiLockTest {
     assertLastsFourSeconds(waiter);
   }
 
+  /** The call fails although some of the default wait time is left. */
+  @Test
+  void fixedLease_whoseFirstPartCannotBeRenewed_failsAndReleasesAllParts() {
+    CompletableFuture<Lease> waiter =
+        acquireAfterWaiting(LockOptions.builder().fixedLease(Duration.ofMinutes(1)).build());
+
+    fixture.backend.inject(Fault.DELAYS_REPLY);
+    fixture.runtime.advance(Duration.ofSeconds(5));
+
+    assertThatThrownBy(() -> waiter.getNow(null))
+        .hasCauseInstanceOf(LockUnavailableException.class);
+    assertThat(fixture.store.isAnythingHeld()).isFalse();
+  }
+
   /** A healthy renewal can take that long: it waits for a verification and for other renewals. */
   @Test
   void fixedLease_whoseRenewalIsConfirmedJustWithinItsLimit_isGrantedAfterTheWaitTime() {
