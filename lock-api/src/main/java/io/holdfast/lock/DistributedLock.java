@@ -32,6 +32,10 @@ public interface DistributedLock {
   /**
    * Acquires the lock, waiting up to the configured wait time.
    *
+   * <p>A virtual thread does not pin its carrier thread while it waits. A {@code ForkJoinPool} adds
+   * a replacement for the waiting thread if it can, and the waiting thread runs no other tasks. A
+   * thread that is already interrupted fails immediately, but can still release a lease.
+   *
    * <p>Error Prone reports a call outside of try-with-resources. Where another method or thread
    * releases the lease, add {@code @SuppressWarnings("MustBeClosedChecker")}.
    *
@@ -106,6 +110,9 @@ public interface DistributedLock {
    * the attaching thread. If the stage's {@linkplain CompletionStage#toCompletableFuture() future}
    * is cancelled or times out, the acquisition is cancelled. A lock that is granted anyway is
    * released.
+   *
+   * <p>The client adds callback threads when all are busy. A slow action does not delay {@link
+   * Lease#onLost} or {@link Lease#ended()}.
    */
   @CheckReturnValue
   CompletionStage<Lease> acquireAsync();
