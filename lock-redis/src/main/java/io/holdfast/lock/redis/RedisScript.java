@@ -15,8 +15,8 @@ import java.util.HexFormat;
  */
 public final class RedisScript {
 
-  private static final String FENCING = "fencing.lua";
-  private static final RedisScript RENEW = of(RedisScript.class, "renew.lua");
+  private static final String FENCING = "common/fencing.lua";
+  private static final RedisScript RENEW = of(RedisScript.class, "mutex/renew.lua");
   private static final RedisScript GUARDED_WRITE = of(RedisScript.class, "guarded-write.lua");
 
   private final String name;
@@ -41,7 +41,10 @@ public final class RedisScript {
     for (String file : files) {
       all.append(read(place, file));
     }
-    return new RedisScript(files[files.length - 1], all.toString());
+    String last = files[files.length - 1];
+    // A RedisNode may recognize Holdfast's own scripts by name, so their folders are left out.
+    String name = place == RedisScript.class ? last.substring(last.lastIndexOf('/') + 1) : last;
+    return new RedisScript(name, all.toString());
   }
 
   /**

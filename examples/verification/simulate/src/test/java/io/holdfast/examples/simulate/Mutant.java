@@ -202,7 +202,7 @@ record Mutant(String name, String source, String right, String wrong, boolean is
             "if (false) {"),
         oneServer(
             "a late request sets the first lease time again",
-            SCRIPTS + "request.lua",
+            SCRIPTS + "common/request.lua",
             "math.max(tonumber(lease), math.ceil(left))",
             "tonumber(lease)"),
         oneServer(
@@ -232,12 +232,12 @@ record Mutant(String name, String source, String right, String wrong, boolean is
             "counters.getOrDefault(counter, 0L));"),
         oneServer(
             "verifying a fixed lease expires it",
-            SCRIPTS + "shared-renew.lua",
+            SCRIPTS + "shared/shared-renew.lua",
             "if lease ~= '0' then",
             "if true then"),
         oneServer(
             "a client's second waiter loses its place",
-            SCRIPTS + "shared-acquire.lua",
+            SCRIPTS + "shared/shared-acquire.lua",
             "local since = now - request.waited",
             "local since = now"),
         oneServer(

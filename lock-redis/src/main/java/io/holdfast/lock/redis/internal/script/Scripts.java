@@ -6,19 +6,33 @@ import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * The scripts of the lock protocol, each with the files that it consists of. The files are
- * resources beside {@link RedisScript}; the header of the last one describes keys, arguments and
- * reply.
+ * resources below the package of {@link RedisScript}; the header of the last one describes keys,
+ * arguments and reply.
+ *
+ * <pre>
+ * folder  contents
+ * mutex   the mutex. Start with uncontended-acquire.lua and uncontended-release.lua
+ * shared  read-write locks, semaphores, elections and latches
+ * lease   steps that are the same for all kinds of locks
+ * job     the record of a scheduled job
+ * admin   inspection, lists and forced releases
+ * probe   questions about the server
+ * common  no whole scripts, but the fragments that scripts include
+ * </pre>
  */
 public final class Scripts {
 
-  private static final String FENCING = "fencing.lua";
-  private static final String OWNER = "owner.lua";
+  private static final String FENCING = "common/fencing.lua";
+  private static final String OWNER = "common/owner.lua";
 
   /** The files that the scripts of mutexes have in common. */
-  private static final String MUTEX = "queue.lua fencing.lua grant.lua request.lua mutex.lua";
+  private static final String MUTEX =
+      "common/queue.lua common/fencing.lua common/grant.lua common/request.lua common/mutex.lua";
 
   /** The files that the scripts of the other locks have in common. */
-  private static final String SHARED = "queue.lua fencing.lua request.lua watchers.lua shared.lua";
+  private static final String SHARED =
+      "common/queue.lua common/fencing.lua common/request.lua common/watchers.lua"
+          + " common/shared.lua";
 
   /** The names of the files of each script, separated by blanks. */
   private static final Map<RedisScript, String> FILES = new ConcurrentHashMap<>();
@@ -27,54 +41,59 @@ public final class Scripts {
 
   // ---- mutexes
 
-  public static final RedisScript ACQUIRE = load("uncontended-acquire.lua", MUTEX, "acquire.lua");
-  public static final RedisScript RELEASE = load("uncontended-release.lua", MUTEX, "release.lua");
+  public static final RedisScript ACQUIRE =
+      load("mutex/uncontended-acquire.lua", MUTEX, "mutex/acquire.lua");
+  public static final RedisScript RELEASE =
+      load("mutex/uncontended-release.lua", MUTEX, "mutex/release.lua");
 
   /** Releases a mutex and requests it again, or releases one that its client wanted to retain. */
-  public static final RedisScript RELEASE_AND_ACQUIRE = load(MUTEX, "release.lua");
+  public static final RedisScript RELEASE_AND_ACQUIRE = load(MUTEX, "mutex/release.lua");
 
-  public static final RedisScript RELEASE_MANY = load(MUTEX, "release-many.lua");
-  public static final RedisScript END_RETENTION = load(MUTEX, "end-retention.lua");
-  public static final RedisScript RENEW = load("renew.lua");
-  public static final RedisScript RENEW_BY_DEADLINE = load(FENCING, "deadline.lua", "renew.lua");
-  public static final RedisScript FORCE_RELEASE = load(MUTEX, OWNER, "force-release.lua");
-  public static final RedisScript INSPECT = load(MUTEX, OWNER, "check-number.lua", "inspect.lua");
-  public static final RedisScript IS_LOCKED = load("is-locked.lua");
-  public static final RedisScript READ_LOCKS = load(FENCING, OWNER, "read-locks.lua");
-  public static final RedisScript NOTIFY = load("check-number.lua", "notify.lua");
-  public static final RedisScript ASK_CLIENTS = load("ask-clients.lua");
-  public static final RedisScript ANSWER_CLIENT = load("answer-client.lua");
+  public static final RedisScript RELEASE_MANY = load(MUTEX, "mutex/release-many.lua");
+  public static final RedisScript END_RETENTION = load(MUTEX, "mutex/end-retention.lua");
+  public static final RedisScript RENEW = load("mutex/renew.lua");
+  public static final RedisScript RENEW_BY_DEADLINE =
+      load(FENCING, "common/deadline.lua", "mutex/renew.lua");
+  public static final RedisScript FORCE_RELEASE = load(MUTEX, OWNER, "admin/force-release.lua");
+  public static final RedisScript INSPECT =
+      load(MUTEX, OWNER, "common/check-number.lua", "admin/inspect.lua");
+  public static final RedisScript IS_LOCKED = load("mutex/is-locked.lua");
+  public static final RedisScript READ_LOCKS = load(FENCING, OWNER, "admin/read-locks.lua");
+  public static final RedisScript NOTIFY = load("common/check-number.lua", "admin/notify.lua");
+  public static final RedisScript ASK_CLIENTS = load("admin/ask-clients.lua");
+  public static final RedisScript ANSWER_CLIENT = load("admin/answer-client.lua");
   public static final RedisScript ASK_HOLDER =
-      load("check-number.lua", "lock-state.lua", "ask-holder.lua");
+      load("common/check-number.lua", "common/lock-state.lua", "admin/ask-holder.lua");
   public static final RedisScript ANSWER_HOLDER =
-      load("check-number.lua", "lock-state.lua", "answer-holder.lua");
-  public static final RedisScript UNTRACK = load("untrack.lua");
+      load("common/check-number.lua", "common/lock-state.lua", "admin/answer-holder.lua");
+  public static final RedisScript UNTRACK = load("lease/untrack.lua");
 
   // ---- other synchronizers
 
-  public static final RedisScript SHARED_ACQUIRE = load(SHARED, "shared-acquire.lua");
-  public static final RedisScript SHARED_RELEASE = load(SHARED, "shared-release.lua");
-  public static final RedisScript SHARED_RENEW = load(SHARED, "shared-renew.lua");
+  public static final RedisScript SHARED_ACQUIRE = load(SHARED, "shared/shared-acquire.lua");
+  public static final RedisScript SHARED_RELEASE = load(SHARED, "shared/shared-release.lua");
+  public static final RedisScript SHARED_RENEW = load(SHARED, "shared/shared-renew.lua");
   public static final RedisScript SHARED_RENEW_BY_DEADLINE =
-      load(SHARED, "deadline.lua", "shared-renew.lua");
-  public static final RedisScript SHARED_IS_LOCKED = load(FENCING, "shared-is-locked.lua");
-  public static final RedisScript EXCHANGE = load(SHARED, "exchange.lua");
-  public static final RedisScript INSPECT_SHARED = load(SHARED, "inspect-shared.lua");
+      load(SHARED, "common/deadline.lua", "shared/shared-renew.lua");
+  public static final RedisScript SHARED_IS_LOCKED = load(FENCING, "shared/shared-is-locked.lua");
+  public static final RedisScript EXCHANGE = load(SHARED, "shared/exchange.lua");
+  public static final RedisScript INSPECT_SHARED = load(SHARED, "admin/inspect-shared.lua");
   public static final RedisScript FORCE_RELEASE_SHARED =
-      load(SHARED, OWNER, "force-release-shared.lua");
-  public static final RedisScript PERMITS = load(SHARED, "permits.lua");
-  public static final RedisScript LEADER = load(SHARED, "leader.lua");
-  public static final RedisScript LATCH = load(FENCING, "watchers.lua", "latch.lua");
-  public static final RedisScript JOB = load(FENCING, "job.lua");
+      load(SHARED, OWNER, "admin/force-release-shared.lua");
+  public static final RedisScript PERMITS = load(SHARED, "shared/permits.lua");
+  public static final RedisScript LEADER = load(SHARED, "shared/leader.lua");
+  public static final RedisScript LATCH = load(FENCING, "common/watchers.lua", "shared/latch.lua");
+  public static final RedisScript JOB = load(FENCING, "job/job.lua");
 
   // ---- checks
 
-  public static final RedisScript POLL = load("check-number.lua", "lock-state.lua", "poll.lua");
-  public static final RedisScript PROBE_KEYS = load("probe-keys.lua");
-  public static final RedisScript CLOCK = load(FENCING, "clock.lua");
-  public static final RedisScript STILL_HELD = load("still-held.lua");
-  public static final RedisScript RAISE_COUNTER = load(FENCING, "raise-counter.lua");
-  public static final RedisScript RIGHTS = load("rights.lua");
+  public static final RedisScript POLL =
+      load("common/check-number.lua", "common/lock-state.lua", "lease/poll.lua");
+  public static final RedisScript PROBE_KEYS = load("probe/probe-keys.lua");
+  public static final RedisScript CLOCK = load(FENCING, "probe/clock.lua");
+  public static final RedisScript STILL_HELD = load("lease/still-held.lua");
+  public static final RedisScript RAISE_COUNTER = load(FENCING, "lease/raise-counter.lua");
+  public static final RedisScript RIGHTS = load("probe/rights.lua");
 
   private Scripts() {}
 
@@ -85,7 +104,8 @@ public final class Scripts {
 
   /** Returns the variant of one of these scripts for the {@link RestrictedExecutor}. */
   static RedisScript restricted(RedisScript script) {
-    return RESTRICTED.computeIfAbsent(script, any -> load("restricted.lua " + FILES.get(script)));
+    return RESTRICTED.computeIfAbsent(
+        script, any -> load("common/restricted.lua " + FILES.get(script)));
   }
 
   /** Loads a script. An argument may name several files, separated by blanks. */
