@@ -79,7 +79,7 @@ public record BackendFactory(
             opened.end());
     try {
       backend.listen();
-      new StartupCheck(hazards, target.uris()).run(opened, probed.hazards());
+      hazards.check(opened, target.uris(), probed.hazards());
       if (replicas != null) {
         checkWait(probed.profile(), backend.description());
         backend.awaitReplicas(opened.masterConnections().get(), replicas);

@@ -2,6 +2,9 @@ package io.holdfast.lock.redis.internal.startup;
 
 import io.holdfast.lock.redis.Hazard;
 import io.holdfast.lock.redis.HazardPolicy;
+import io.holdfast.lock.spi.BlockingWait;
+import io.lettuce.core.RedisURI;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
@@ -35,6 +38,22 @@ public record HazardRules(HazardPolicy policy, List<String> accepted) {
               .formatted(String.join(", ", SUBJECTS), typed));
     }
     return subject;
+  }
+
+  /**
+   * Checks a server when a client connects: the permissions of its user, and settings that endanger
+   * locks. No timeout is needed here, because each request has its own.
+   *
+   * @param uris the addresses, or an empty list for the application's own client
+   * @param rights the hazards that the {@link ServerProbe} has found
+   */
+  void check(Connector.Connections opened, List<RedisURI> uris, List<Hazard> rights) {
+    if (policy != HazardPolicy.OFF) {
+      List<Hazard> found = new ArrayList<>(rights);
+      found.addAll(DeploymentProbe.tls(uris));
+      found.addAll(BlockingWait.join(opened.hazards().get()));
+      apply(opened.redis().address(), found);
+    }
   }
 
   /** Logs the hazards that are not accepted, or throws, depending on the policy. */

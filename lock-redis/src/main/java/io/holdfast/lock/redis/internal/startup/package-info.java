@@ -13,9 +13,8 @@
  *       ApplicationClient} uses the application's client or its {@code ClientSettings}.
  *   <li>{@code ServerProbe} finds out what scripts may do on the server, and {@code RightsCheck}
  *       judges the user's permissions.
- *   <li>{@code StartupCheck} checks settings that endanger locks: {@code DeploymentProbe} reads
- *       them, {@code DeploymentCheck} judges them, and {@code HazardRules} decides what is
- *       reported.
+ *   <li>{@code HazardRules} checks settings that endanger locks: {@code DeploymentProbe} reads
+ *       them, and {@code DeploymentCheck} judges them.
  *   <li>If that fails and the client must not fail fast, {@code ConnectingBackend} repeats it in
  *       the background.
  * </ol>
