@@ -59,6 +59,6 @@ public record RedisIdentity(String keyPrefix, String owner) {
     } catch (UnknownHostException e) {
       host = "unknown";
     }
-    return host + ":" + ProcessHandle.current().pid();
+    return host.replaceAll("[^ -~]", "?") + ":" + ProcessHandle.current().pid();
   }
 }

@@ -1,7 +1,6 @@
 package io.holdfast.lock.spring.autoconfigure;
 
-import java.net.InetAddress;
-import java.net.UnknownHostException;
+import io.holdfast.lock.redis.RedisIdentity;
 import org.jspecify.annotations.Nullable;
 
 /** Creates the default owner name, which tells operators which process holds a lock. */
@@ -15,17 +14,9 @@ final class DefaultOwnerName {
    * Returns the application's name, if it has one, the host and the process id, in printable ASCII.
    */
   static String of(@Nullable String application) {
-    String place = host() + ":" + ProcessHandle.current().pid();
+    String place = RedisIdentity.ofThisProcess().owner();
     String owner = application == null || application.isBlank() ? place : application + "@" + place;
     String printable = owner.replaceAll("[^ -~]", "?");
     return printable.length() > MAX_LENGTH ? printable.substring(0, MAX_LENGTH) : printable;
-  }
-
-  private static String host() {
-    try {
-      return InetAddress.getLocalHost().getHostName();
-    } catch (UnknownHostException e) {
-      return "unknown";
-    }
   }
 }
