@@ -1,7 +1,6 @@
 package io.holdfast.lock.spring.autoconfigure;
 
 import io.holdfast.lock.LockClient;
-import io.holdfast.lock.spring.internal.connection.PropertiesConnectionDetails;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.DisposableBean;
 import org.springframework.beans.factory.ObjectProvider;

@@ -1,6 +1,5 @@
 package io.holdfast.lock.spring.autoconfigure;
 
-import io.holdfast.lock.spring.internal.connection.PropertiesConnectionDetails;
 import java.util.List;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.condition.ConditionOutcome;

@@ -27,7 +27,7 @@ public final class SslBundleConverter {
    *
    * @throws LockSetupException if there is no such bundle
    */
-  static @Nullable SslBundle named(@Nullable String name, @Nullable SslBundles bundles) {
+  public static @Nullable SslBundle named(@Nullable String name, @Nullable SslBundles bundles) {
     if (name == null || name.isBlank()) {
       return null;
     }

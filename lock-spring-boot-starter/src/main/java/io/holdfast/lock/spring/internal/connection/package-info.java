@@ -1,10 +1,9 @@
 /**
  * Finds the address, credentials and TLS settings of the Redis for locks. Uses no other internal
- * package. The package {@code autoconfigure} chooses one of these sources:
+ * package. Unless {@code holdfast.lock.*} names a Redis, the package {@code autoconfigure} chooses
+ * one of these sources:
  *
  * <ul>
- *   <li>{@code PropertiesConnectionDetails}: a separate Redis or a quorum, from {@code
- *       holdfast.lock.*}.
  *   <li>{@code ApplicationRedis} and {@code ApplicationRedisConnector}: the application's Lettuce
  *       connection factory. Only these two classes need Spring Data Redis.
  *   <li>{@code BootRedisDetails}: Spring Boot's connection details, if the application's factory is

@@ -1,9 +1,6 @@
-package io.holdfast.lock.spring.internal.connection;
+package io.holdfast.lock.spring.autoconfigure;
 
-import io.holdfast.lock.spring.autoconfigure.LockProperties;
-import io.holdfast.lock.spring.autoconfigure.LockRedisConnectionDetails;
-import io.holdfast.lock.spring.autoconfigure.LockSetupException;
-import io.holdfast.lock.spring.autoconfigure.RedLockConnectionDetails;
+import io.holdfast.lock.spring.internal.connection.SslBundleConverter;
 import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -11,12 +8,12 @@ import org.springframework.boot.ssl.SslBundle;
 import org.springframework.boot.ssl.SslBundles;
 
 /** Creates connection details from {@code holdfast.lock.*}. */
-public final class PropertiesConnectionDetails {
+final class PropertiesConnectionDetails {
 
   private PropertiesConnectionDetails() {}
 
   /** Creates the details from {@code holdfast.lock.redis}. */
-  public static LockRedisConnectionDetails redis(
+  static LockRedisConnectionDetails redis(
       LockProperties.Redis redis, @Nullable SslBundles bundles) {
     Supplier<@Nullable SslBundle> bundle = current(redis.ssl(), bundles);
     String uri = redis.uri();
@@ -32,7 +29,7 @@ public final class PropertiesConnectionDetails {
   }
 
   /** Creates the details from {@code holdfast.lock.redlock}. */
-  public static RedLockConnectionDetails quorum(
+  static RedLockConnectionDetails quorum(
       LockProperties.RedLock redlock, @Nullable SslBundles bundles) {
     return new Quorum(redlock.nodes(), current(redlock.ssl(), bundles));
   }
