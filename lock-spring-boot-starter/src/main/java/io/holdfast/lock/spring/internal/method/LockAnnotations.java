@@ -51,7 +51,7 @@ public final class LockAnnotations {
     }
   }
 
-  static boolean isPresentOn(AnnotatedElement element) {
+  public static boolean isPresentOn(AnnotatedElement element) {
     return MergedAnnotations.from(element).isPresent(DistributedLock.class);
   }
 

@@ -4,7 +4,8 @@
  *
  * <ul>
  *   <li>At startup, {@code StartupChecks} looks for calls on {@code this}, and {@code
- *       NameConflicts} compares their annotations.
+ *       NameConflicts} compares their annotations. {@code LifecycleCallbacks} only logs a warning
+ *       for locked methods that Spring calls without their proxy.
  *   <li>{@code UnlockedWork} checks the results of {@code @Bean} methods and the values of keys,
  *       and {@code CacheCheck} the cache managers. Their findings only warn.
  *   <li>Within a transaction, {@code SnapshotCheck} sees each annotated call, and {@code

@@ -1,5 +1,8 @@
-package io.holdfast.lock.spring.internal.method;
+package io.holdfast.lock.spring.internal.mistakes;
 
+import io.holdfast.lock.spring.internal.method.LockAnnotations;
+import io.holdfast.lock.spring.internal.method.LockOperation;
+import io.holdfast.lock.spring.internal.method.LockedMethod;
 import java.lang.reflect.Method;
 import java.util.Arrays;
 import java.util.Collection;
@@ -19,7 +22,9 @@ import org.springframework.beans.factory.support.AbstractBeanDefinition;
  */
 public final class LifecycleCallbacks {
 
-  private static final Logger LOG = LoggerFactory.getLogger(LifecycleCallbacks.class);
+  /** Applications configure the logger by this name. */
+  private static final Logger LOG =
+      LoggerFactory.getLogger("io.holdfast.lock.spring.internal.method.LifecycleCallbacks");
 
   private LifecycleCallbacks() {}
 
