@@ -1,20 +1,59 @@
 package io.holdfast.lock.spring.autoconfigure;
 
+import static com.tngtech.archunit.base.DescribedPredicate.not;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.belongToAnyOf;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideOutsideOfPackage;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.Architectures.layeredArchitecture;
 
+import com.tngtech.archunit.base.DescribedPredicate;
+import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTag;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 import io.holdfast.lock.architecture.ArchitectureRules;
+import io.holdfast.lock.spring.ActiveCalls;
+import io.holdfast.lock.spring.DistributedJob;
+import io.holdfast.lock.spring.DistributedLock;
+import io.holdfast.lock.spring.FencingToken;
+import io.holdfast.lock.spring.HeldLock;
+import io.holdfast.lock.spring.InsideTransaction;
+import io.holdfast.lock.spring.LockDeclarationException;
+import io.holdfast.lock.spring.LockFailureHandler;
+import io.holdfast.lock.spring.LockInterruptedException;
+import io.holdfast.lock.spring.LockKind;
+import io.holdfast.lock.spring.LockSettings;
+import io.holdfast.lock.spring.LockedCall;
+import io.holdfast.lock.spring.MistakePolicy;
+import io.holdfast.lock.spring.OnFailure;
 
 @ArchTag("lint")
 @AnalyzeClasses(
     packages = "io.holdfast.lock.spring",
     importOptions = ImportOption.DoNotIncludeTests.class)
 class LockSpringArchitectureTest {
+
+  /** The public types that internal packages may use. */
+  private static final DescribedPredicate<JavaClass> SHARED_TYPES =
+      belongToAnyOf(
+          ActiveCalls.class,
+          DistributedJob.class,
+          DistributedLock.class,
+          FencingToken.class,
+          HeldLock.class,
+          InsideTransaction.class,
+          LockDeclarationException.class,
+          LockFailureHandler.class,
+          LockInterruptedException.class,
+          LockKind.class,
+          LockSettings.class,
+          LockSetupException.class,
+          LockedCall.class,
+          MistakePolicy.class,
+          OnFailure.class);
 
   @ArchTest static final ArchRule NO_CIRCLES = ArchitectureRules.NO_CIRCLES;
   @ArchTest static final ArchRule NO_WALL_CLOCK = ArchitectureRules.NO_WALL_CLOCK;
@@ -66,6 +105,18 @@ class LockSpringArchitectureTest {
           .mayNotAccessAnyLayer()
           .whereLayer("connection")
           .mayNotAccessAnyLayer();
+
+  @ArchTest
+  static final ArchRule INTERNALS_USE_ONLY_SHARED_TYPES =
+      noClasses()
+          .that()
+          .resideInAPackage("..internal..")
+          .should()
+          .dependOnClassesThat(
+              resideInAPackage("io.holdfast.lock.spring..")
+                  .and(resideOutsideOfPackage("..internal.."))
+                  .and(not(SHARED_TYPES.onResultOf(JavaClass::getBaseComponentType))))
+          .because("the other public types are built on the internal packages");
 
   @ArchTest
   static final ArchRule ONLY_ONE_CLASS_USES_THE_EMBEDDED_SERVER =
