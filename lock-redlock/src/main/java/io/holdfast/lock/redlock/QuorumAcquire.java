@@ -1,6 +1,7 @@
 package io.holdfast.lock.redlock;
 
 import io.holdfast.lock.Guarantee;
+import io.holdfast.lock.engine.runtime.Stages;
 import io.holdfast.lock.spi.AcquireReply;
 import io.holdfast.lock.spi.BackendException;
 import io.holdfast.lock.spi.LeaseKey;
@@ -331,11 +332,7 @@ record QuorumAcquire(
       boolean goesOn = !attempt.key().waitTime().isZero();
       attempt.end();
       release.undo(attempt, notRefusing(), goesOn);
-      if (failure != null) {
-        reply.completeExceptionally(failure);
-      } else {
-        reply.complete(taken);
-      }
+      Stages.complete(reply, taken, failure);
     }
 
     /**

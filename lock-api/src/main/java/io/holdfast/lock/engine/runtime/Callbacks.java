@@ -64,10 +64,7 @@ public final class Callbacks {
 
   private <T> void completeInCallback(
       CompletableFuture<T> future, @Nullable T value, @Nullable Throwable failure) {
-    run(
-        failure == null
-            ? () -> future.complete(value)
-            : () -> future.completeExceptionally(failure));
+    run(() -> Stages.complete(future, value, failure));
   }
 
   /** Returns a stage with the same value whose dependents may block. */

@@ -145,8 +145,7 @@ public final class Cleanup {
   }
 
   private CompletableFuture<?> endOfPendingReleases() {
-    return CompletableFuture.allOf(
-        pendingReleases.stream().map(release -> release.ended).toArray(CompletableFuture[]::new));
+    return Stages.allOf(pendingReleases.stream().map(release -> release.ended));
   }
 
   /**

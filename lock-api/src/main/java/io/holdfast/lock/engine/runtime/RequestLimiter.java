@@ -138,10 +138,7 @@ public final class RequestLimiter {
             Engine.invoke(request)
                 .handle(
                     (reply, failure) -> {
-                      boolean unused =
-                          failure == null
-                              ? result.complete(reply)
-                              : result.completeExceptionally(failure);
+                      Stages.complete(result, reply, failure);
                       permit.release(failure == null);
                       return null;
                     });

@@ -6,6 +6,7 @@ import static java.util.stream.Collectors.toList;
 
 import io.holdfast.lock.LockList;
 import io.holdfast.lock.LockType;
+import io.holdfast.lock.engine.runtime.Stages;
 import io.holdfast.lock.redis.internal.admin.StoredLock.Grant;
 import io.holdfast.lock.redis.internal.script.KeyScanner;
 import io.holdfast.lock.redis.internal.script.RedisKeys;
@@ -102,10 +103,9 @@ final class LockStore {
     String pattern = keys.pattern(prefix);
     return onMajority(
         copy ->
-            all(
+            Stages.allOf(
                 copy.scanners().stream()
-                    .map(master -> scan(master, KeyScanner.START, pattern, visitor))
-                    .toList()));
+                    .map(master -> scan(master, KeyScanner.START, pattern, visitor))));
   }
 
   private CompletionStage<Void> scan(
@@ -144,7 +144,7 @@ final class LockStore {
     if (needed.isEmpty() || visitor.isDone()) {
       return CompletableFuture.completedStage(null);
     }
-    return all(batches(needed).stream().map(batch -> readBatch(batch, visitor)).toList());
+    return Stages.allOf(batches(needed).stream().map(batch -> readBatch(batch, visitor)));
   }
 
   /** A script reads mutexes of one slot, or one other lock, which can have many holders. */
@@ -241,7 +241,7 @@ final class LockStore {
     }
     List<CompletableFuture<T>> replies =
         asked.stream().map(copy -> request.apply(copy).toCompletableFuture()).toList();
-    return all(replies)
+    return Stages.allOf(replies.stream())
         .handle(
             (any, failure) -> {
               List<CompletableFuture<T>> received =
@@ -253,14 +253,6 @@ final class LockStore {
               }
               return received.stream().map(CompletableFuture::join).toList();
             });
-  }
-
-  /** Completes when all stages are complete, and fails if one has failed. */
-  private static CompletionStage<Void> all(List<? extends CompletionStage<?>> stages) {
-    return CompletableFuture.allOf(
-        stages.stream()
-            .map(CompletionStage::toCompletableFuture)
-            .toArray(CompletableFuture[]::new));
   }
 
   private static <T> List<List<T>> partition(List<T> all, int size) {

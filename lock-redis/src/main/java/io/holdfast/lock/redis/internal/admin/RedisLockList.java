@@ -4,6 +4,7 @@ import io.holdfast.lock.LockList;
 import io.holdfast.lock.LockQuery;
 import io.holdfast.lock.LockType;
 import io.holdfast.lock.engine.runtime.Engine;
+import io.holdfast.lock.engine.runtime.Stages;
 import io.holdfast.lock.redis.internal.script.RedisKeys;
 import io.holdfast.lock.redis.internal.script.ScriptExecutor;
 import io.holdfast.lock.spi.LeaseListener;
@@ -85,11 +86,7 @@ final class RedisLockList {
         .whenComplete(
             (list, failure) -> {
               queued.remove(query, result);
-              if (failure == null) {
-                result.complete(list);
-              } else {
-                result.completeExceptionally(failure);
-              }
+              Stages.complete(result, list, failure);
             });
     return result.minimalCompletionStage();
   }

@@ -1,5 +1,6 @@
 package io.holdfast.lock.redis.internal.connection;
 
+import io.holdfast.lock.engine.runtime.Stages;
 import io.holdfast.lock.redis.internal.script.KeyListener;
 import io.holdfast.lock.redis.internal.script.Words;
 import io.holdfast.lock.spi.BackendException;
@@ -69,10 +70,8 @@ final class ClientTracking {
   /** Enables tracking on all connections. Completes with true if it succeeded on at least one. */
   CompletionStage<Boolean> enableOnAll(
       List<CompletableFuture<StatefulRedisConnection<String, String>>> connections) {
-    return CompletableFuture.allOf(
-            connections.stream()
-                .map(connection -> connection.thenCompose(this::enable))
-                .toArray(CompletableFuture[]::new))
+    return Stages.allOf(
+            connections.stream().map(connection -> connection.thenCompose(this::enable)))
         .handle(
             (all, failure) -> {
               if (failure != null) {

@@ -1,5 +1,6 @@
 package io.holdfast.lock.redis.internal.connection;
 
+import io.holdfast.lock.engine.runtime.Stages;
 import io.holdfast.lock.spi.BlockingWait;
 import io.lettuce.core.RedisChannelHandler;
 import io.lettuce.core.api.StatefulConnection;
@@ -47,7 +48,7 @@ public final class Closing {
    */
   public static void await(Stream<CompletionStage<Void>> connections) {
     try {
-      BlockingWait.join(Timeouts.allOf(connections), TIMEOUT);
+      BlockingWait.join(Stages.allOf(connections), TIMEOUT);
     } catch (CompletionException | TimeoutException e) {
       LOG.debug("A connection was not closed in time", e);
     }

@@ -1,5 +1,6 @@
 package io.holdfast.lock.redis.internal.connection;
 
+import io.holdfast.lock.engine.runtime.Stages;
 import io.holdfast.lock.redis.RedisScript;
 import io.holdfast.lock.redis.internal.connection.FailureListener.Reason;
 import io.holdfast.lock.redis.internal.script.KeyListener;
@@ -267,10 +268,6 @@ abstract class CommandConnection implements ScriptExecutor, RedisConnectionState
             });
   }
 
-  IoThreads ioThreads() {
-    return ioThreads;
-  }
-
   @Override
   public boolean isIoThread() {
     return ioThreads.includeCurrentThread();
@@ -332,11 +329,7 @@ abstract class CommandConnection implements ScriptExecutor, RedisConnectionState
             if (failure == null || failure instanceof RedisCommandExecutionException) {
               replies.replied();
             }
-            if (failure == null) {
-              answer.complete(reply);
-            } else {
-              answer.completeExceptionally(failure);
-            }
+            Stages.complete(answer, reply, failure);
           });
       CompletionStage<T> reply = answer;
       // So that Lettuce does not send it later.

@@ -5,7 +5,6 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 
 /**
  * Timeouts for stages. Those of {@code CompletableFuture} start a thread that the JDK never ends,
@@ -29,11 +28,5 @@ public final class Timeouts {
     TimeSource.Cancellable timer = time.schedule(timeout, () -> onTimeout.accept(copy));
     CompletionStage<T> unused = copy.whenComplete((result, failure) -> timer.cancel());
     return copy;
-  }
-
-  /** Returns a stage that completes when all have. */
-  public static CompletionStage<Void> allOf(Stream<? extends CompletionStage<?>> stages) {
-    return CompletableFuture.allOf(
-        stages.map(CompletionStage::toCompletableFuture).toArray(CompletableFuture[]::new));
   }
 }

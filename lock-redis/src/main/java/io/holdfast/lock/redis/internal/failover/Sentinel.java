@@ -1,5 +1,6 @@
 package io.holdfast.lock.redis.internal.failover;
 
+import io.holdfast.lock.engine.runtime.Stages;
 import io.holdfast.lock.redis.internal.address.HostName;
 import io.holdfast.lock.redis.internal.address.PinningClient;
 import io.holdfast.lock.redis.internal.connection.Closing;
@@ -416,6 +417,6 @@ final class Sentinel implements Reconnector.Owner<Sentinel.Events> {
 
   /** Unsubscribes. Completes when all connections are closed, also those of queries. */
   CompletionStage<Void> close() {
-    return events.close().thenCompose(closed -> Timeouts.allOf(queries.stream()));
+    return events.close().thenCompose(closed -> Stages.allOf(queries.stream()));
   }
 }

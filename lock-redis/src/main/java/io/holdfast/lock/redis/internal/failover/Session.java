@@ -1,5 +1,6 @@
 package io.holdfast.lock.redis.internal.failover;
 
+import io.holdfast.lock.engine.runtime.Stages;
 import io.holdfast.lock.redis.internal.connection.Closing;
 import io.holdfast.lock.redis.internal.connection.Endpoint;
 import io.holdfast.lock.redis.internal.connection.FailureListener.Reason;
@@ -238,14 +239,7 @@ public final class Session implements Reconnector.Connection {
     if (messages.compareAndSet(null, opened)) {
       destination
           .openMessages()
-          .whenComplete(
-              (connection, failure) -> {
-                if (failure == null) {
-                  opened.complete(connection);
-                } else {
-                  opened.completeExceptionally(failure);
-                }
-              });
+          .whenComplete((connection, failure) -> Stages.complete(opened, connection, failure));
     }
     return Objects.requireNonNull(messages.get());
   }

@@ -1,5 +1,6 @@
 package io.holdfast.lock.redis.internal.script;
 
+import io.holdfast.lock.engine.runtime.Stages;
 import io.holdfast.lock.redis.RedisNode;
 import io.holdfast.lock.redis.RedisScript;
 import io.holdfast.lock.spi.BackendException;
@@ -82,11 +83,7 @@ public final class RedisNodeAdapter implements ScriptExecutor, Inbox {
         .whenComplete(
             (numbers, failure) -> {
               limit.cancel();
-              if (failure == null) {
-                answer.complete(numbers);
-              } else {
-                answer.completeExceptionally(failure);
-              }
+              Stages.complete(answer, numbers, failure);
             });
     return answer;
   }

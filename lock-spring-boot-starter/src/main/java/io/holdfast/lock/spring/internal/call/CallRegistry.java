@@ -2,6 +2,7 @@ package io.holdfast.lock.spring.internal.call;
 
 import io.holdfast.lock.LockUnavailableException;
 import io.holdfast.lock.engine.locks.Holders;
+import io.holdfast.lock.engine.runtime.Stages;
 import io.holdfast.lock.spi.BlockingWait;
 import io.holdfast.lock.spring.ActiveCalls;
 import java.time.Duration;
@@ -154,7 +155,7 @@ public final class CallRegistry {
           "The shutdown waits for calls with these locks: {}", Holders.summary(lockNames(awaited)));
     }
     try {
-      BlockingWait.join(SharedLease.allOf(awaited.stream(), SharedLease::exited), limit);
+      BlockingWait.join(Stages.allOf(awaited.stream().map(SharedLease::exited)), limit);
       return true;
     } catch (TimeoutException e) {
       return false;
@@ -169,6 +170,6 @@ public final class CallRegistry {
 
   /** Releases the locks of all calls that still run, each after the rest of its minimum time. */
   public void releaseAll() {
-    BlockingWait.join(SharedLease.allOf(calls.stream(), SharedLease::releaseAsync));
+    BlockingWait.join(Stages.allOf(calls.stream().map(SharedLease::releaseAsync)));
   }
 }

@@ -2,6 +2,7 @@ package io.holdfast.lock.spring.internal.call;
 
 import io.holdfast.lock.Lease;
 import io.holdfast.lock.engine.lease.GrantedLease;
+import io.holdfast.lock.engine.runtime.Stages;
 import io.holdfast.lock.spi.BlockingWait;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -57,6 +58,6 @@ final class FailedCalls {
     closed = true;
     Stream<SharedLease> removed =
         kept.values().stream().filter(failed -> kept.remove(failed.request(), failed));
-    BlockingWait.join(SharedLease.allOf(removed, SharedLease::releaseAsync));
+    BlockingWait.join(Stages.allOf(removed.map(SharedLease::releaseAsync)));
   }
 }

@@ -2,6 +2,7 @@ package io.holdfast.lock.spring.internal.call;
 
 import io.holdfast.lock.LeaseLostException;
 import io.holdfast.lock.LockException;
+import io.holdfast.lock.engine.runtime.Stages;
 import io.holdfast.lock.spring.LockInterruptedException;
 import io.holdfast.lock.spring.internal.method.DeferredWork;
 import io.holdfast.lock.spring.internal.method.ExecutionModel;
@@ -137,23 +138,12 @@ public final class LockInterceptor implements MethodInterceptor {
           endWatch.run();
           Throwable cause = failure == null ? lease.fatalLoss() : failure;
           Throwable explained = cause == null ? null : lease.failed(cause);
-          lease.closeAsync().thenRun(() -> complete(result, value, explained));
+          lease.closeAsync().thenRun(() -> Stages.complete(result, value, explained));
         });
     boolean isReplaceable =
         operation.executionModel() == ExecutionModel.COMPLETION_STAGE
             || body.getClass() == CompletableFuture.class;
     return isReplaceable ? result : body;
-  }
-
-  private static void complete(
-      CompletableFuture<@Nullable Object> result,
-      @Nullable Object value,
-      @Nullable Throwable failure) {
-    if (failure == null) {
-      result.complete(value);
-    } else {
-      result.completeExceptionally(failure);
-    }
   }
 
   /** The declared type of a generic method does not say what it returns. */

@@ -4,6 +4,7 @@ import io.holdfast.lock.Lease;
 import io.holdfast.lock.LeaseLostException;
 import io.holdfast.lock.LeaseState;
 import io.holdfast.lock.engine.lease.GrantedLease;
+import io.holdfast.lock.engine.runtime.Stages;
 import io.holdfast.lock.spi.BlockingWait;
 import io.holdfast.lock.spring.LockKind;
 import io.holdfast.lock.spring.internal.method.ExecutionModel;
@@ -18,8 +19,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
-import java.util.function.Function;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -280,17 +279,7 @@ public final class SharedLease {
 
   /** Removes a user from each of the leases. The stage never fails. */
   static CompletionStage<?> leaveAll(List<SharedLease> leases) {
-    return allOf(leases.stream(), SharedLease::leaveAsync);
-  }
-
-  /** Starts an action for each lease. The future completes when all actions have completed. */
-  static CompletableFuture<Void> allOf(
-      Stream<SharedLease> leases, Function<SharedLease, CompletionStage<?>> action) {
-    return CompletableFuture.allOf(
-        leases
-            .map(action)
-            .map(CompletionStage::toCompletableFuture)
-            .toArray(CompletableFuture[]::new));
+    return Stages.allOf(leases.stream().map(SharedLease::leaveAsync));
   }
 
   private CompletionStage<?> endAsync() {
