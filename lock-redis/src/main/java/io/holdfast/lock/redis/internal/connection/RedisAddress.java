@@ -30,6 +30,15 @@ public final class RedisAddress {
   private static final Pattern MASTER_NAME = Pattern.compile("(?i)#.|[?&;]sentinelMasterId=.");
   private static final Pattern BROKEN_ESCAPE = Pattern.compile("%(?!\\p{XDigit}{2})");
 
+  /** An option whose name is a word, with its value. */
+  private static final Pattern OPTION =
+      Pattern.compile("[?&;]([a-z]{4}|(?i:client|library|sentinel))[\\w-]*=[^&#]*");
+
+  /** An authority that looks like a server, and unlike the beginning of a password. */
+  private static final Pattern EVIDENT_SERVER =
+      Pattern.compile(
+          "(.*@)?(localhost|\\d+(\\.\\d+){3}|\\[[\\p{XDigit}:]{3,}])(:\\d+)?|.+[@.].+:\\d{4,5}|.+:2?6379");
+
   private static final int HIGHEST_PORT = 65_535;
 
   private RedisAddress() {}
@@ -81,6 +90,7 @@ public final class RedisAddress {
   }
 
   private static RedisURI sentinels(String scheme, String rest) {
+    requireWholePassword(rest.replaceFirst("#[^#/?:,]*$", "")); // The master's name may have an @.
     if (!MASTER_NAME.matcher(rest).find()) {
       throw refused("the name of the master is missing; write #masterName at the end");
     }
@@ -88,6 +98,7 @@ public final class RedisAddress {
   }
 
   private static RedisURI server(String scheme, String rest) {
+    requireWholePassword(rest);
     int end = endOfAuthority(rest);
     int hostStart = rest.lastIndexOf('@', end) + 1;
     String address = rest.substring(hostStart, end);
@@ -102,13 +113,27 @@ public final class RedisAddress {
     if (host.isBlank()) {
       throw refused("there is no host");
     }
+    // The JDK accepts only one '@' before an IPv6 address.
+    String login = rest.substring(0, hostStart).replaceAll("@(?=.)", "%40");
     // Without the port: if the host name has an underscore, Lettuce would parse the port as part of
     // it.
-    RedisURI parsed = create(scheme, rest.substring(0, hostStart) + host + rest.substring(end));
+    RedisURI parsed = create(scheme, login + host + rest.substring(end));
     if (!port.isEmpty()) {
       parsed.setPort(port(port, rest, end));
     }
     return parsed;
+  }
+
+  /**
+   * A '/', '?' or '#' in a password ends the authority, so the text before it would be printed and
+   * resolved as the host. A later '@' reveals that, unless it evidently has another purpose.
+   */
+  private static void requireWholePassword(String rest) {
+    int end = endOfAuthority(rest);
+    if (OPTION.matcher(rest.substring(end)).replaceAll("").contains("@")
+        && !EVIDENT_SERVER.matcher(rest.substring(0, end)).matches()) {
+      throw refused(unescapedSeparator());
+    }
   }
 
   private static int endOfAuthority(String rest) {
@@ -149,15 +174,17 @@ public final class RedisAddress {
     if (rest.indexOf('@', endOfAuthority(rest)) >= 0) {
       return unescapedSeparator();
     }
-    if (rest.chars().anyMatch(c -> c <= ' ' || "\"<>\\^`{|}".indexOf(c) >= 0)) {
-      return "a blank, a control character or one of \"<>\\^`{|} must be percent-encoded, a blank"
+    if (rest.chars().anyMatch(c -> c <= ' ' || "\"<>\\^`{|}".indexOf(c) >= 0)
+        || rest.matches(".*[\\[\\]].*@.*")) {
+      return "a blank, a control character or one of \"<>\\^`{|}[] must be percent-encoded, a blank"
           + " as %20";
     }
     return "the part behind the host must be /database, a number, or an option that Lettuce knows";
   }
 
   private static String unescapedSeparator() {
-    return "a '/', '?' or '#' in the password must be written as %2F, %3F or %23";
+    return "a '/', '?' or '#' in the password must be written as %2F, %3F or %23, and an '@' after"
+               + " the host as %40";
   }
 
   private static IllegalArgumentException refused(String reason) {

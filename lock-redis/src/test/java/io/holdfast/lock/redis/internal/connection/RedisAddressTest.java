@@ -10,6 +10,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** URIs as users type, paste and store them. */
 @SuppressWarnings("deprecation") // Lettuce 6 has only RedisCredentialsProvider.
@@ -95,6 +96,42 @@ class RedisAddressTest {
         .hasMessageContaining(reason)
         .hasMessageNotContainingAny(SECRET, "cret@")
         .hasNoCause();
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "redis://s3cret#@host",
+        "redis://app:P@s3cret#1@host",
+        "redis://s3cret?x=1@host",
+        "redis://:s3cret/1@host",
+        "redis://app:2024#s3cret@host",
+        "redis-sentinel://s3cret?1@host#main",
+        "redis-sentinel://s3cret#1@host:26379",
+        "redis-sentinel://s3cret#1@host?sentinelMasterId=main"
+      })
+  void password_withASeparator_isRejectedWithItsEncoding(String uri) {
+    assertThatThrownBy(() -> RedisAddress.parse(uri))
+        .hasMessageContaining("%2F, %3F or %23")
+        .hasMessageNotContaining(SECRET)
+        .hasNoCause();
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "redis://host?clientName=app@pod",
+        "redis://:s3cret@host:7000/2?timeout=5s&CLIENTNAME=app@pod",
+        "redis://host?owner=ops@example.com",
+        "redis://127.0.0.1:7000?x=a@b",
+        "redis://host:6379#ops@example.com",
+        "redis://:s3cret@host:7000#ops@example.com",
+        "redis-sentinel://s3cret@a,b#main@eu",
+        "redis-sentinel://a?sentinelMasterId=main@eu",
+        "redis-sentinel://a?clientName=app@pod#main"
+      })
+  void atSign_afterTheHost_isAccepted(String uri) {
+    assertThat(RedisAddress.parse(uri)).isEqualTo(RedisURI.create(uri));
   }
 
   @Test
