@@ -102,8 +102,14 @@ final class DeploymentCheck {
               "replication",
               "Replication to %s replicas is asynchronous: a failover can lose locks, and an isolated master still grants them."
                   .formatted(count),
-              "Set min-replicas-to-write 1 and min-replicas-max-lag 10, which reduces the risk. To"
-                  + " exclude it, check fencing tokens in the protected resource."));
+              "Check fencing tokens in the protected resource. "
+                  + (count.equals("1")
+                      ? "Keep min-replicas-to-write 0 unless you add a second replica: a higher"
+                            + " value stops all locks after a failover, until the old master is"
+                            + " back."
+                      : "To reduce the risk, set min-replicas-to-write 1 and min-replicas-max-lag"
+                            + " 10 on all servers. That stops all locks and other writes while the"
+                            + " master has no replica.")));
     }
   }
 

@@ -67,6 +67,21 @@ class DeploymentCheckTest {
         .containsExactly("replication");
   }
 
+  private static String remedyWith(int replicas) {
+    String info = SAFE.replace("connected_slaves:0", "connected_slaves:" + replicas);
+    return DeploymentCheck.hazards(info, Map.of("min-replicas-to-write", "0")).get(0).remedy();
+  }
+
+  @Test
+  void oneReplica_isNotAdvisedToRequireIt() {
+    assertThat(remedyWith(1)).contains("Keep min-replicas-to-write 0").doesNotContain("to-write 1");
+  }
+
+  @Test
+  void twoReplicas_areAdvisedToRequireOne_withThePrice() {
+    assertThat(remedyWith(2)).contains("min-replicas-to-write 1", "stops all locks");
+  }
+
   @Test
   void readOnlyReplica_isSaidToRejectLocks() {
     assertThat(DeploymentCheck.hazards("role:slave\r\nslave_read_only:1\r\n", Map.of()))
