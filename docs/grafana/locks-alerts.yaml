@@ -12,27 +12,47 @@ groups:
             Another client may have held the lock at the same time. The protected resource has rejected
             writes with the older fencing token, if it checks tokens.
 
+      # An instance is in trouble if a call has failed since the previous scrape. So is an instance with few calls, if one has
+      # failed within two minutes and none has succeeded within one. "for" outlasts that, so one failure is not enough.
       # Misses an instance with holdfast.lock.fail-fast=false that has never connected: watch its health, too.
       - alert: LocksUnavailable
-        expr: sum by (job) (rate(holdfast_lock_acquire_seconds_count{outcome="unavailable"}[5m])) > 0
-        for: 2m
+        expr: |
+          sum by (job) (
+            irate(holdfast_lock_acquire_seconds_count{outcome="unavailable"}[2m]) > 0
+            or (
+              (holdfast_lock_acquire_seconds_count{outcome="unavailable"} - holdfast_lock_acquire_seconds_count offset 2m) / 120 > 0
+              unless on (job, instance)
+              holdfast_lock_acquire_seconds_count{outcome=~"granted|taken"} > holdfast_lock_acquire_seconds_count offset 1m
+            )
+          )
+        for: 3m
         labels:
           severity: critical
         annotations:
           summary: "{{ $labels.job }} cannot acquire locks from Redis"
           description: Calls that need a lock fail. Check the Redis of the locks, and the network.
 
+      # The same rule for renewals. A lease that ends sooner is reported by LockLeaseLost.
       - alert: LockRenewalsFail
-        expr: sum by (job) (rate(holdfast_lock_renewals_total{result="failed"}[5m])) > 0
-        for: 2m
+        expr: |
+          sum by (job) (
+            irate(holdfast_lock_renewals_total{result="failed"}[2m]) > 0
+            or (
+              (holdfast_lock_renewals_total{result="failed"} - holdfast_lock_renewals_total offset 2m) / 120 > 0
+              unless on (job, instance)
+              holdfast_lock_renewals_total{result="renewed"} > holdfast_lock_renewals_total offset 1m
+            )
+          )
+        for: 3m
         labels:
           severity: warning
         annotations:
           summary: "{{ $labels.job }} cannot renew its leases"
           description: The leases expire unless a renewal succeeds first.
 
+      # A leader holds its lease for as long as it runs. Also exclude other groups that are meant to be held for hours.
       - alert: LockHeldVeryLong
-        expr: max by (job, group) (holdfast_lock_held_seconds_max) > 3600
+        expr: max by (job, group) (holdfast_lock_held_seconds_max{group!="election"}) > 3600
         labels:
           severity: warning
         annotations:

@@ -2,7 +2,9 @@ package io.holdfast.lock.spring.core.actuate;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.holdfast.lock.Lease;
 import io.holdfast.lock.LockClient;
+import io.holdfast.lock.LockOptions;
 import io.holdfast.lock.spring.core.LockFixture;
 import io.holdfast.server.embedded.InMemoryRedis;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -15,10 +17,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
@@ -66,7 +70,13 @@ class DashboardTest extends LockFixture {
         .withBean(MeterRegistry.class, () -> registry)
         .run(
             context -> {
-              context.getBean(LockClient.class).lock("measured").acquire().close();
+              LockClient locks = context.getBean(LockClient.class);
+              locks.lock("measured").acquire().close();
+              CompletableFuture<Lease> term = new CompletableFuture<>();
+              locks
+                  .election("scheduler", LockOptions.builder().group("election").build())
+                  .campaign(term::complete);
+              term.join();
               registry.scrape().lines().forEach(scraped::add);
             });
     return scraped;
@@ -86,6 +96,9 @@ class DashboardTest extends LockFixture {
     if (node instanceof Map<?, ?> map) {
       if (map.get("expr") instanceof String expression) {
         expressions.add(expression);
+      }
+      if (map.get("query") instanceof String variable && variable.startsWith("label_values")) {
+        expressions.add(variable);
       }
       map.values().forEach(each -> collect(each, expressions));
     } else if (node instanceof List<?> list) {
@@ -118,6 +131,16 @@ class DashboardTest extends LockFixture {
                 assertThat(meant)
                     .describedAs("label " + label)
                     .allMatch(line -> line.contains(label + "=\"")));
+  }
+
+  /** LockHeldVeryLong excludes that group. */
+  @Test
+  void leader_isHeldInTheGroupOfItsElection() {
+    assertThat(series)
+        .filteredOn(
+            line -> isOf("holdfast_lock_held_seconds_count", line) && line.matches(".* 1(\\.0)?"))
+        .hasSize(2)
+        .allMatch(line -> line.contains("group=\"election\""));
   }
 
   private static boolean isOf(String name, String line) {
