@@ -158,6 +158,17 @@ public interface LockBackend extends AutoCloseable {
   CompletionStage<List<RenewalReply>> renew(List<Renewal> renewals);
 
   /**
+   * Sets the remaining time of a grant whose lease has ended. Unlike after a renewal, the client
+   * never relies on the grant again, so the backend may repeat the request after a failover.
+   *
+   * @param key the grant
+   * @param delay the time until the lock is free, in whole milliseconds; not zero
+   */
+  default CompletionStage<RenewalReply> releaseAfter(LeaseKey key, Duration delay) {
+    return renew(List.of(new Renewal(key, delay))).thenApply(replies -> replies.get(0));
+  }
+
+  /**
    * Makes the fencing tokens of later grants of a lock greater than the given token, if the
    * acquisition is still the holder. May take two requests.
    *

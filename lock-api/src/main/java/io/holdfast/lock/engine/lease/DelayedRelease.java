@@ -5,10 +5,8 @@ import io.holdfast.lock.engine.runtime.Cleanup;
 import io.holdfast.lock.engine.runtime.Engine;
 import io.holdfast.lock.engine.runtime.TimerQueue;
 import io.holdfast.lock.spi.LeaseKey;
-import io.holdfast.lock.spi.Renewal;
 import io.holdfast.lock.spi.RenewalReply;
 import java.time.Duration;
-import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -88,18 +86,18 @@ final class DelayedRelease {
   }
 
   private void send(boolean isLast) {
-    Engine.invoke(() -> engine.backend.renew(List.of(renewal())))
-        .handle((replies, failure) -> onReply(replies, isLast));
+    Engine.invoke(() -> engine.backend.releaseAfter(key, remainingDelay()))
+        .handle((reply, failure) -> onReply(reply, isLast));
   }
 
-  private Renewal renewal() {
+  private Duration remainingDelay() {
     long left = Math.max(0, freeAt - engine.now());
     // Rounded up, because zero would not change the remaining time.
-    return new Renewal(key, Duration.ofMillis(1 + left / 1_000_000));
+    return Duration.ofMillis(1 + left / 1_000_000);
   }
 
-  private @Nullable Void onReply(@Nullable List<RenewalReply> replies, boolean isLast) {
-    switch (replies == null ? RenewalReply.FAILED : replies.get(0)) {
+  private @Nullable Void onReply(@Nullable RenewalReply reply, boolean isLast) {
+    switch (reply == null ? RenewalReply.FAILED : reply) {
       case RENEWED, NOT_SHORTENED -> result.complete(ReleaseResult.RELEASED);
       case NOT_OWNER -> result.complete(ReleaseResult.NOT_OWNER);
       case GONE -> result.complete(ReleaseResult.EXPIRED);

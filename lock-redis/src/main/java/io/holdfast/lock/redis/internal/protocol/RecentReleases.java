@@ -2,22 +2,27 @@ package io.holdfast.lock.redis.internal.protocol;
 
 import io.holdfast.lock.spi.LeaseKey;
 import io.holdfast.lock.spi.ReleaseReply;
+import io.holdfast.lock.spi.Renewal;
+import io.holdfast.lock.spi.RenewalReply;
 import io.holdfast.lock.spi.TimeSource;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Repeats the most recent releases of this client after a failover. The old master may not have
  * replicated them, so the new one would keep the locks until their leases expire. In a planned
  * failover this affects every release between the promotion and the client's reconnect.
+ *
+ * <p>A release with a delay is repeated with the rest of that delay, so it never frees a lock
+ * early.
  *
  * <p>A ring buffer, so that adding a release allocates little. Repeating a release has no further
  * effect.
@@ -32,26 +37,41 @@ final class RecentReleases {
    */
   private static final long MARGIN_NANOS = Duration.ofSeconds(15).toNanos();
 
-  private final AtomicReferenceArray<@Nullable LeaseKey> keys = new AtomicReferenceArray<>(KEPT);
-  private final AtomicLongArray releasedAt = new AtomicLongArray(KEPT);
+  /** A release, whose delay counts from the time at which it was added. */
+  private record Release(LeaseKey key, long addedAt, long delayNanos) {
+
+    boolean isRecent(long now) {
+      return now - addedAt < key.leaseTime().toNanos() + MARGIN_NANOS;
+    }
+
+    long remainingNanos(long now) {
+      return delayNanos == 0 ? 0 : Math.max(0, delayNanos - (now - addedAt));
+    }
+  }
+
+  private final AtomicReferenceArray<@Nullable Release> releases = new AtomicReferenceArray<>(KEPT);
   private final AtomicInteger next = new AtomicInteger();
   private final AtomicInteger reconnects = new AtomicInteger();
   private final TimeSource time;
   private final int batchSize;
   private final Function<List<LeaseKey>, List<CompletionStage<ReleaseReply>>> release;
+  private final Function<List<Renewal>, CompletionStage<List<RenewalReply>>> renew;
 
   /**
    * Creates an empty buffer.
    *
    * @param release sends a batch, and returns a reply for each release
+   * @param renew sets the remaining time of locks
    */
   RecentReleases(
       TimeSource time,
       int batchSize,
-      Function<List<LeaseKey>, List<CompletionStage<ReleaseReply>>> release) {
+      Function<List<LeaseKey>, List<CompletionStage<ReleaseReply>>> release,
+      Function<List<Renewal>, CompletionStage<List<RenewalReply>>> renew) {
     this.time = time;
     this.batchSize = batchSize;
     this.release = release;
+    this.renew = renew;
   }
 
   /**
@@ -61,11 +81,11 @@ final class RecentReleases {
    * <p>The release is added only then. If it was repeated while it is in flight, the repeat could
    * be first, and the release would find no lock. Without a reply the engine repeats it.
    */
-  UnaryOperator<ReleaseReply> begin(LeaseKey key) {
+  <T> UnaryOperator<T> begin(LeaseKey key, Duration delay) {
     int before = reconnects.get();
     return reply -> {
       // Added first, so that a reconnect at this moment either repeats it or is noticed here.
-      add(key, time.nanoTime());
+      add(new Release(key, time.nanoTime(), delay.toNanos()));
       if (reconnects.get() != before) { // The reply can be that of the old master.
         repeatAll();
       }
@@ -73,10 +93,8 @@ final class RecentReleases {
     };
   }
 
-  private void add(LeaseKey key, long now) {
-    int place = next.getAndIncrement() & (KEPT - 1);
-    releasedAt.setPlain(place, now);
-    keys.setRelease(place, key);
+  private void add(Release recent) {
+    releases.setRelease(next.getAndIncrement() & (KEPT - 1), recent);
   }
 
   /** Call after each reconnect. Releases that fail are kept for the next one. */
@@ -87,27 +105,37 @@ final class RecentReleases {
 
   private void repeatAll() {
     long now = time.nanoTime();
-    List<LeaseKey> recent = new ArrayList<>();
-    for (int i = 0; i < KEPT; i++) {
-      LeaseKey key = keys.getAndSet(i, null);
-      if (key != null && now - releasedAt.get(i) < key.leaseTime().toNanos() + MARGIN_NANOS) {
-        recent.add(key);
+    List<Release> recent =
+        IntStream.range(0, KEPT)
+            .mapToObj(i -> releases.getAndSet(i, null))
+            .filter(one -> one != null && one.isRecent(now))
+            .toList();
+    List<LeaseKey> due = new ArrayList<>();
+    for (Release one : recent) {
+      long remaining = one.remainingNanos(now);
+      if (remaining == 0) {
+        due.add(one.key());
+      } else {
+        // Rounded up, because zero would not change the remaining time.
+        Renewal rest = new Renewal(one.key(), Duration.ofMillis(1 + remaining / 1_000_000));
+        keepOnFailure(renew.apply(List.of(rest)), new Release(one.key(), now, remaining));
       }
     }
-    for (int from = 0; from < recent.size(); from += batchSize) {
-      List<LeaseKey> some = recent.subList(from, Math.min(recent.size(), from + batchSize));
+    for (int from = 0; from < due.size(); from += batchSize) {
+      List<LeaseKey> some = due.subList(from, Math.min(due.size(), from + batchSize));
       List<CompletionStage<ReleaseReply>> replies = release.apply(some);
       for (int i = 0; i < some.size(); i++) {
-        LeaseKey key = some.get(i);
-        replies
-            .get(i)
-            .whenComplete(
-                (reply, failure) -> {
-                  if (failure != null) {
-                    add(key, now);
-                  }
-                });
+        keepOnFailure(replies.get(i), new Release(some.get(i), now, 0));
       }
     }
+  }
+
+  private void keepOnFailure(CompletionStage<?> request, Release repeated) {
+    request.whenComplete(
+        (reply, failure) -> {
+          if (failure != null) {
+            add(repeated);
+          }
+        });
   }
 }

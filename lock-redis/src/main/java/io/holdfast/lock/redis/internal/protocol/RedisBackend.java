@@ -130,7 +130,8 @@ public final class RedisBackend implements LockBackend {
             trackedLocks,
             recalls,
             new ShorteningDeadlines(redis, keys, time, requestTimeout));
-    this.recentReleases = new RecentReleases(time, renewalBatchSize(), this::sendReleases);
+    this.recentReleases =
+        new RecentReleases(time, renewalBatchSize(), this::sendReleases, this::renew);
     this.poller = new QueuePoller(redis, arguments, time, waiters::containsKey);
     this.requestTimeout = requestTimeout;
     this.onClose = onClose;
@@ -289,6 +290,12 @@ public final class RedisBackend implements LockBackend {
   }
 
   @Override
+  public CompletionStage<RenewalReply> releaseAfter(LeaseKey key, Duration delay) {
+    UnaryOperator<RenewalReply> onReply = recentReleases.begin(key, delay);
+    return renew(List.of(new Renewal(key, delay))).thenApply(all -> onReply.apply(all.get(0)));
+  }
+
+  @Override
   public void forget(LeaseKey key) {
     waiters.remove(key.token());
   }
@@ -297,7 +304,7 @@ public final class RedisBackend implements LockBackend {
   private UnaryOperator<ReleaseReply> beginRelease(LeaseKey released) {
     recalls.onOwnRequest(released);
     forget(released);
-    return recentReleases.begin(released);
+    return recentReleases.begin(released, Duration.ZERO);
   }
 
   private CompletionStage<ReleaseReply> sendRelease(

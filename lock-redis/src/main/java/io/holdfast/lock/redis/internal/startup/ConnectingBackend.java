@@ -211,6 +211,11 @@ final class ConnectingBackend implements LockBackend, SynchronizerBackend {
   }
 
   @Override
+  public CompletionStage<RenewalReply> releaseAfter(LeaseKey key, Duration delay) {
+    return send(backend -> backend.releaseAfter(key, delay));
+  }
+
+  @Override
   public void forget(LeaseKey key) {
     LockBackend backend = backend();
     if (backend != null) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.holdfast.lock.spi.BackendException;
 import io.holdfast.lock.spi.LeaseKey;
 import io.holdfast.lock.spi.ReleaseReply;
+import io.holdfast.lock.spi.RenewalReply;
 import io.holdfast.lock.testkit.VirtualRuntime;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -21,6 +22,7 @@ class RecentReleasesTest {
 
   private final VirtualRuntime runtime = new VirtualRuntime();
   private final List<LeaseKey> repeated = new ArrayList<>();
+  private final List<Long> delaysMillis = new ArrayList<>();
   private CompletionStage<ReleaseReply> reply =
       CompletableFuture.completedStage(ReleaseReply.RELEASED);
   private final RecentReleases releases =
@@ -30,10 +32,15 @@ class RecentReleasesTest {
           keys -> {
             repeated.addAll(keys);
             return keys.stream().map(key -> reply).toList();
+          },
+          renewals -> {
+            delaysMillis.add(renewals.get(0).leaseTime().toMillis());
+            return reply.thenApply(any -> List.of(RenewalReply.RENEWED));
           });
 
   private void release() {
-    assertThat(releases.begin(KEY).apply(ReleaseReply.RELEASED)).isEqualTo(ReleaseReply.RELEASED);
+    assertThat(releases.begin(KEY, Duration.ZERO).apply(ReleaseReply.RELEASED))
+        .isEqualTo(ReleaseReply.RELEASED);
   }
 
   @Test
@@ -48,7 +55,7 @@ class RecentReleasesTest {
 
   @Test
   void repeat_whileAReleaseIsInFlight_waitsForItsReply() {
-    UnaryOperator<ReleaseReply> onReply = releases.begin(KEY);
+    UnaryOperator<ReleaseReply> onReply = releases.begin(KEY, Duration.ZERO);
     releases.repeat();
     assertThat(repeated).isEmpty();
 
@@ -86,5 +93,20 @@ class RecentReleasesTest {
     releases.repeat();
 
     assertThat(repeated).isEmpty();
+  }
+
+  @Test
+  void repeat_ofADelayedReleaseThatFails_keepsTheEndOfTheDelay() {
+    UnaryOperator<RenewalReply> onReply = releases.begin(KEY, Duration.ofSeconds(10));
+    assertThat(onReply.apply(RenewalReply.RENEWED)).isEqualTo(RenewalReply.RENEWED);
+    reply = CompletableFuture.failedStage(BackendException.transientFailure("no reply", null));
+
+    for (int i = 0; i < 3; i++) {
+      runtime.pause(Duration.ofSeconds(4));
+      releases.repeat();
+    }
+
+    assertThat(delaysMillis).containsExactly(6_001L, 2_001L);
+    assertThat(repeated).containsExactly(KEY);
   }
 }
