@@ -8,12 +8,12 @@ import io.holdfast.lock.spring.ActiveCalls;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeoutException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.springframework.util.function.SingletonSupplier;
 
 /**
  * The calls of one application that wait for a lock or hold one, and how far its shutdown has come.
@@ -30,8 +30,9 @@ public final class CallRegistry {
     SHUT
   }
 
-  /** The leases that are about to be released, each with the nanoTime until which calls wait. */
-  final Map<SharedLease, Long> closing = new ConcurrentHashMap<>();
+  /** Created by the first reactive call, because it needs Reactor. */
+  private final SingletonSupplier<ReactiveClosing> closing =
+      SingletonSupplier.of(() -> new ReactiveClosing(this));
 
   private final Set<SharedLease> calls = ConcurrentHashMap.newKeySet();
   private final FailedCalls failedCalls = new FailedCalls();
@@ -78,6 +79,10 @@ public final class CallRegistry {
   void exit(SharedLease call) {
     calls.remove(call);
     call.exited().complete(null);
+  }
+
+  ReactiveClosing closing() {
+    return closing.obtain();
   }
 
   FailedCalls failedCalls() {

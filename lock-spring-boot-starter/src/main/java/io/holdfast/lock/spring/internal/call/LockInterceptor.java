@@ -33,6 +33,7 @@ public final class LockInterceptor implements MethodInterceptor {
 
   private final LockOperationSource operations;
   private final CallLocker locker;
+  private final ReactiveLocker reactiveLocker;
   private final FencedCalls fenced;
   private final Supplier<Mistakes> mistakes;
   private final BiFunction<String, InterruptedException, LockInterruptedException> interruption;
@@ -53,6 +54,7 @@ public final class LockInterceptor implements MethodInterceptor {
       BiFunction<String, InterruptedException, LockInterruptedException> interruption) {
     this.operations = operations;
     this.locker = locker;
+    this.reactiveLocker = locker.newReactiveLocker();
     this.fenced = fenced;
     this.mistakes = mistakes;
     this.interruption = interruption;
@@ -78,7 +80,7 @@ public final class LockInterceptor implements MethodInterceptor {
     return switch (operation.executionModel()) {
       case BLOCKING, COMPLETION_STAGE, WEB_REQUEST -> invokeOnThisThread(operation, call, target);
       case REACTIVE, COROUTINE ->
-          new ReactiveCall(operation, call, target, locker, transactions, jobs).result();
+          new ReactiveCall(operation, call, target, reactiveLocker, transactions, jobs).result();
     };
   }
 

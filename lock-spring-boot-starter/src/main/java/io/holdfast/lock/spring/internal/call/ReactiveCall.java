@@ -1,7 +1,6 @@
 package io.holdfast.lock.spring.internal.call;
 
 import io.holdfast.lock.LockException;
-import io.holdfast.lock.engine.runtime.Engine;
 import io.holdfast.lock.reactive.ReactiveResource;
 import io.holdfast.lock.spring.internal.classpath.OptionalClasses;
 import io.holdfast.lock.spring.internal.method.DeferredWork;
@@ -12,7 +11,6 @@ import java.io.Serial;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -21,7 +19,6 @@ import org.springframework.aop.ProxyMethodInvocation;
 import org.springframework.core.ReactiveAdapter;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
-import reactor.core.publisher.Operators;
 import reactor.core.publisher.Signal;
 import reactor.core.scheduler.Schedulers;
 import reactor.util.context.ContextView;
@@ -42,7 +39,7 @@ final class ReactiveCall {
   private final LockOperation operation;
   private final ProxyMethodInvocation call;
   private final Object target;
-  private final CallLocker locker;
+  private final ReactiveLocker locker;
   private final Transactions threadTransactions;
   private final @Nullable ReactiveAdapter adapter;
   private final Map<LockedMethod, ScheduledCall.Source> jobs;
@@ -57,7 +54,7 @@ final class ReactiveCall {
       LockOperation operation,
       ProxyMethodInvocation call,
       Object target,
-      CallLocker locker,
+      ReactiveLocker locker,
       Transactions threadTransactions,
       Map<LockedMethod, ScheduledCall.Source> jobs) {
     this.operation = operation;
@@ -101,8 +98,8 @@ final class ReactiveCall {
           ReactiveWork work = new ReactiveWork(context, operation);
           return lease(context, work)
               .<Object>flux(lease -> body(lease, work).flatMapMany(Function.identity()))
-              .doOnRequest(count -> work.turn.requested.accumulateAndGet(count, Operators::addCap))
-              .doOnNext(any -> work.turn.emitted.incrementAndGet())
+              .doOnRequest(work.turn::onRequest)
+              .doOnNext(any -> work.turn.onNext())
               .doOnCancel(work::onCancel)
               .contextWrite(captured -> captured.putAll(context))
               .contextCapture();
@@ -140,38 +137,17 @@ final class ReactiveCall {
     }
   }
 
-  /**
-   * Opens the lease after the earlier calls of the transaction. A call that has waited continues on
-   * another thread, so that a long queue does not run on the stack of its first call. A cancelled
-   * call keeps its turn until its acquisition has ended, because the transaction may still get the
-   * lease, and the next call must find it.
-   */
+  /** Opens the lease after the earlier calls of the transaction. */
   private CompletableFuture<CallLease> openInTurn(
       List<String> names, @Nullable CallLease outer, Transactions transactions, ReactiveTurn turn) {
-    CompletionStage<?> ready =
+    CompletableFuture<?> ready =
         HAS_TRANSACTIONS && transactions instanceof ReactiveTransactions record
             ? record.enqueue(turn, names, outer, () -> locker.warnOfOverlap(operation))
             : CompletableFuture.completedFuture(null);
-    ready
-        .thenComposeAsync(
-            any ->
-                turn.open(
-                    !transactions.kept(names).isEmpty(),
-                    () -> locker.openAsync(operation, names, outer, transactions, turn.opened)),
-            ready.toCompletableFuture().isDone()
-                ? Runnable::run
-                : Schedulers.boundedElastic()::schedule)
-        .whenComplete(
-            (lease, failure) -> {
-              turn.started.complete(null);
-              if (failure != null) {
-                turn.ended.complete(null);
-                turn.opened.completeExceptionally(Engine.unwrap(failure));
-              } else if (!turn.opened.complete(lease)) {
-                SharedLease.leaveAll(lease.leases()).thenRun(() -> turn.ended.complete(null));
-              }
-            });
-    return turn.opened;
+    return turn.open(
+        ready,
+        () -> !transactions.kept(names).isEmpty(),
+        needed -> locker.open(operation, names, outer, transactions, needed));
   }
 
   private static CallLease start(@Nullable ScheduledCall scheduled, Transactions transactions) {

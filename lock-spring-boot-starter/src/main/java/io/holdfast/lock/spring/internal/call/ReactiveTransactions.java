@@ -132,7 +132,7 @@ final class ReactiveTransactions implements Transactions, TransactionSynchroniza
     ofCalls.add(lease);
     var unused = lease.exited().thenRun(() -> ofCalls.remove(lease));
     if (isRollingBack) {
-      lease.markClosing(ReactiveClosing.METHOD_WAIT);
+      ReactiveClosing.onCancellation(lease);
     }
   }
 
@@ -140,7 +140,8 @@ final class ReactiveTransactions implements Transactions, TransactionSynchroniza
   @Override
   public synchronized void keep(SharedLease lease) {
     if (register()) {
-      lease.isKept = lease.join();
+      lease.join();
+      ReactiveClosing.onKept(lease);
       leases.put(lease, depth);
       byName.add(lease);
     }
@@ -193,7 +194,7 @@ final class ReactiveTransactions implements Transactions, TransactionSynchroniza
 
   /** Notes that the innermost transaction is about to release its leases. */
   void markClosing() {
-    innermostLeases().forEach(lease -> lease.markClosing(ReactiveClosing.TRANSACTION_WAIT));
+    innermostLeases().forEach(ReactiveClosing::onTransactionEnd);
   }
 
   @Override
@@ -220,7 +221,7 @@ final class ReactiveTransactions implements Transactions, TransactionSynchroniza
   public synchronized Mono<Void> beforeCompletion() {
     isRollingBack = depth == 0 && commitDepth == NONE;
     if (isRollingBack) {
-      ofCalls.forEach(lease -> lease.markClosing(ReactiveClosing.METHOD_WAIT));
+      ofCalls.forEach(ReactiveClosing::onCancellation);
     }
     return Mono.fromRunnable(this::markClosing);
   }

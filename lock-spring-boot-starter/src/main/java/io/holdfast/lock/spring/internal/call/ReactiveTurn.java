@@ -2,6 +2,7 @@ package io.holdfast.lock.spring.internal.call;
 
 import io.holdfast.lock.LockException;
 import io.holdfast.lock.engine.runtime.Engine;
+import io.holdfast.lock.engine.runtime.Stages;
 import io.holdfast.lock.spring.LockKind;
 import io.holdfast.lock.spring.internal.method.LockOperation;
 import java.time.Duration;
@@ -16,11 +17,15 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Supplier;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
+import reactor.core.publisher.Operators;
+import reactor.core.scheduler.Schedulers;
 
 /**
  * The place of one reactive call among the calls of its transaction. These calls share their
@@ -28,6 +33,18 @@ import reactor.core.publisher.Mono;
  * of its lock names. It waits until the earlier call has ended. A reader waits only until an
  * earlier reader has acquired the lease that both can share. A call for a semaphore with n permits
  * waits for the call that is n places ahead.
+ *
+ * <pre>
+ * state       event                               next state   completes
+ * waiting     the earlier calls have ended        acquiring
+ * acquiring   the call gets its lease             running      started, opened
+ *             the acquisition fails               ended        started, ended, opened
+ *             a cancelled call gets its lease     closing      started
+ * running     the subscription ends               closing
+ * closing     the call has left its leases        ended        ended
+ * running,    a later call stops waiting for it   unchanged    ended
+ *   closing
+ * </pre>
  *
  * <p>This wait never refuses a call. So two calls that wait for each other overlap, with a warning:
  *
@@ -54,18 +71,18 @@ final class ReactiveTurn {
   private static final Duration SHORT_CHECK_INTERVAL = Duration.ofMillis(10);
 
   /** The lease of the call. A cancellation of the call cancels this future. */
-  final CompletableFuture<CallLease> opened = new CompletableFuture<>();
+  private final CompletableFuture<CallLease> opened = new CompletableFuture<>();
 
   /** Completes at the end of the acquisition, also if that has failed or was cancelled. */
-  final CompletableFuture<@Nullable Void> started = new CompletableFuture<>();
+  private final CompletableFuture<@Nullable Void> started = new CompletableFuture<>();
 
   /** Completes when the next call may use the lock, and never before {@link #started}. */
-  final CompletableFuture<@Nullable Void> ended = new CompletableFuture<>();
+  private final CompletableFuture<@Nullable Void> ended = new CompletableFuture<>();
 
   /** The number of values that the subscriber of a Flux has requested, and has received. */
-  final AtomicLong requested = new AtomicLong();
+  private final AtomicLong requested = new AtomicLong();
 
-  final AtomicLong emitted = new AtomicLong();
+  private final AtomicLong emitted = new AtomicLong();
 
   private final Collection<ReactiveTurn> successors = new ConcurrentLinkedQueue<>();
   private final LockOperation operation;
@@ -112,28 +129,83 @@ final class ReactiveTurn {
     if (skipped.stream().anyMatch(other -> other.started.isDone() && excludes(other))) {
       warnOfOverlap.run();
     }
-    return CompletableFuture.allOf(
+    return Stages.allOf(
             earlier.stream()
-                .map(other -> excludes(other) ? awaitEnd(other, warnOfOverlap) : other.started)
-                .toArray(CompletableFuture[]::new))
+                .map(other -> excludes(other) ? awaitEnd(other, warnOfOverlap) : other.started))
         .thenRun(() -> earlier.forEach(this::shareRefusalOf));
+  }
+
+  /**
+   * Opens the lease when the turn has come. A call that has waited continues on another thread, so
+   * that a long queue does not run on the stack of its first call. A cancelled call keeps its turn
+   * until its acquisition has ended, because the transaction may still get the lease, and the next
+   * call must find it.
+   *
+   * @param ready the result of {@link #enqueue}
+   * @param isHeld whether the transaction holds one of the locks, which the call may reuse
+   * @param acquisition receives a stage that is cancelled with the call
+   */
+  CompletableFuture<CallLease> open(
+      CompletableFuture<?> ready,
+      BooleanSupplier isHeld,
+      Function<CompletionStage<?>, CompletionStage<CallLease>> acquisition) {
+    Executor executor = ready.isDone() ? Runnable::run : Schedulers.boundedElastic()::schedule;
+    var unused =
+        ready
+            .thenComposeAsync(any -> acquire(isHeld.getAsBoolean(), acquisition), executor)
+            .whenComplete(this::onAcquisitionEnd);
+    return opened;
+  }
+
+  private void onAcquisitionEnd(CallLease lease, @Nullable Throwable failure) {
+    started.complete(null);
+    if (failure != null) {
+      ended.complete(null);
+      opened.completeExceptionally(Engine.unwrap(failure));
+    } else if (!opened.complete(lease)) {
+      SharedLease.leaveAll(lease.leases()).thenRun(() -> ended.complete(null));
+    }
+  }
+
+  /** Notes that the subscriber of a Flux has requested more values. */
+  void onRequest(long count) {
+    requested.accumulateAndGet(count, Operators::addCap);
+  }
+
+  /** Notes that a Flux has emitted a value. */
+  void onNext() {
+    emitted.incrementAndGet();
+  }
+
+  /** Begins to close the call if it has its lease, or still gets it. */
+  void onCancel() {
+    var unused = opened.thenAccept(this::beginClosing);
+  }
+
+  /** Notes the end of the subscription. The work of the call may go on. */
+  void beginClosing(CallLease lease) {
+    requested.set(Long.MAX_VALUE); // The call no longer waits for its subscriber.
+    ReactiveClosing.onSubscriptionEnd(lease);
+  }
+
+  /** Closes the lease, and then ends the turn. */
+  CompletionStage<?> close(CallLease lease) {
+    return lease.closeAsync().thenRun(() -> ended.complete(null));
   }
 
   /**
    * Starts the acquisition, unless an equal one has failed while this call was waiting for it.
    * Otherwise the wait times of all calls in the queue would add up.
-   *
-   * @param isHeld whether the transaction holds one of the locks, which the call may reuse
    */
-  CompletionStage<CallLease> open(
-      boolean isHeld, Supplier<CompletionStage<CallLease>> acquisition) {
+  private CompletionStage<CallLease> acquire(
+      boolean isHeld, Function<CompletionStage<?>, CompletionStage<CallLease>> acquisition) {
     Refusal shared = refusal;
     if (shared != null && !isHeld) {
       return CompletableFuture.failedStage(shared.cause());
     }
     long since = System.nanoTime();
     return acquisition
-        .get()
+        .apply(opened)
         .whenComplete(
             (lease, failure) ->
                 refusal =

@@ -132,15 +132,7 @@ final class ReactiveWork {
     if (transactions != null) {
       transactions.onCancel();
     }
-    var unused = turn.opened.thenAccept(lease -> markClosing(lease, ReactiveClosing.METHOD_WAIT));
-  }
-
-  private void markClosing(CallLease lease, Duration limit) {
-    turn.requested.set(Long.MAX_VALUE); // The call no longer waits for its subscriber.
-    SharedLease acquired = lease.acquired();
-    if (acquired != null && !acquired.isKept) {
-      acquired.markClosing(limit);
-    }
+    turn.onCancel();
   }
 
   /**
@@ -150,7 +142,7 @@ final class ReactiveWork {
    *     must reach the subscriber in time
    */
   CompletionStage<?> close(CallLease lease) {
-    markClosing(lease, ReactiveClosing.METHOD_WAIT);
+    turn.beginClosing(lease);
     if (transactions != null) {
       transactions.onClose(lease.acquired(), limit(lease));
     }
@@ -163,26 +155,22 @@ final class ReactiveWork {
     // This thread has left the body for an operator of the subscriber, such as take().
     end(Thread.currentThread());
     if (tasksEnded.isDone() && !hasOpenTransaction(0)) {
-      return closeLease(lease);
+      return turn.close(lease);
     }
     // Polls, because Spring does not call the callbacks of every cancelled transaction.
     Mono<Boolean> closed =
         Flux.interval(POLL_INTERVAL).startWith(0L).any(n -> !hasOpenTransaction(n));
     Mono.fromFuture(tasksEnded, /* suppressCancel= */ true)
         .timeout(limit(lease), Mono.fromRunnable(() -> abandonTasks(lease)))
-        .doOnSuccess(any -> markClosing(lease, ReactiveClosing.TRANSACTION_WAIT))
+        .doOnSuccess(any -> ReactiveClosing.onMethodEnd(lease))
         .then(closed.timeout(limit(lease), Mono.fromRunnable(() -> warnOfOpenTransaction(lease))))
-        .doFinally(signal -> closeLease(lease))
+        .doFinally(signal -> turn.close(lease))
         .subscribe();
     return CompletableFuture.completedStage(null);
   }
 
   private boolean hasOpenTransaction(long polls) {
     return transactions != null && transactions.hasOpen(polls < UNUSED_POLLS);
-  }
-
-  private CompletionStage<?> closeLease(CallLease lease) {
-    return lease.closeAsync().thenRun(() -> turn.ended.complete(null));
   }
 
   private static Duration limit(CallLease lease) {

@@ -42,9 +42,6 @@ public final class SharedLease {
   private volatile long heldSince;
   private volatile boolean failed;
 
-  /** Whether a reactive transaction is a user, so that the lease does not close with its call. */
-  volatile boolean isKept;
-
   /**
    * Creates a shared lease that has not been acquired yet. The call that acquires it is its first
    * user.
@@ -58,6 +55,10 @@ public final class SharedLease {
     this.names =
         request.names().size() == 1 ? Set.of(request.lockName()) : Set.copyOf(request.names());
     this.nested = nested;
+  }
+
+  CallRegistry registry() {
+    return calls;
   }
 
   public LockRequest request() {
@@ -198,14 +199,10 @@ public final class SharedLease {
     return users.getAndUpdate(count -> count == 0 ? 0 : count + 1) > 0;
   }
 
-  /** Notes that the release is near, so that calls should wait for it up to the limit. */
-  void markClosing(Duration limit) {
+  /** Returns whether the minimum hold time keeps the lock for longer, however the call ends. */
+  boolean staysHeldBeyond(Duration time) {
     boolean mayBeRepeated = failed || request.operation().releaseOnException();
-    if (lease != null && !mayBeRepeated && restOfMinHold().compareTo(limit) > 0) {
-      return; // The lock stays held anyway.
-    }
-    calls.closing.merge(this, System.nanoTime() + limit.toNanos(), (a, b) -> a - b > 0 ? a : b);
-    var unused = exited.thenRun(() -> calls.closing.remove(this));
+    return lease != null && !mayBeRepeated && restOfMinHold().compareTo(time) > 0;
   }
 
   /**

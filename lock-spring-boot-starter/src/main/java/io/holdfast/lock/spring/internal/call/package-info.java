@@ -18,6 +18,7 @@
  *
  * <p>Before it acquires its lock, a {@code ReactiveCall} can wait for the other calls of its
  * transaction ({@code ReactiveTurn}), and for a release that is near ({@code ReactiveClosing}).
+ * {@code ReactiveLocker} takes the second step without blocking.
  *
  * <p>{@code FencedCalls} shows the leases of a thread to the package {@code fencing}.
  */
