@@ -61,10 +61,10 @@ class ExpiringHoldTest {
 
   @ParameterizedTest
   @CsvSource({
-    "PT0.999S, acquire renew forget",
+    "PT0.999S, acquire releaseAfter forget",
     "PT1S, acquire forget",
     "PT24H, acquire forget",
-    "PT25H, acquire renew forget"
+    "PT25H, acquire releaseAfter forget"
   })
   void tryHoldFor_sendsOneRequestIfTheTimeCanBeALeaseTime(Duration time, String expected) {
     List<String> calls = new ArrayList<>();
@@ -162,7 +162,7 @@ class ExpiringHoldTest {
   void tryHoldFor_whoseSecondRequestFails_throwsAndFreesTheLock() {
     LockClient client =
         intercepted(
-            call -> fixture.backend.inject(call.equals("renew") ? Fault.FAILS : Fault.NONE));
+            call -> fixture.backend.inject(call.equals("releaseAfter") ? Fault.FAILS : Fault.NONE));
 
     assertThatThrownBy(() -> client.lock(NAME).tryHoldFor(WEEK))
         .isInstanceOf(LockUnavailableException.class);
@@ -176,7 +176,7 @@ class ExpiringHoldTest {
     LockClient client =
         intercepted(
             call -> {
-              if (call.equals("renew")) {
+              if (call.equals("releaseAfter")) {
                 fixture.store.delete(lost);
               }
             });
