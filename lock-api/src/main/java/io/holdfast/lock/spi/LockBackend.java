@@ -322,6 +322,15 @@ public interface LockBackend extends AutoCloseable {
   }
 
   /**
+   * Checks whether the backend would grant a free lock now, and changes nothing. The stage fails
+   * with a transient failure if it would not, and with a permanent failure if that cannot be
+   * checked. The default implementation only inspects a lock.
+   */
+  default CompletionStage<Void> checkHealth() {
+    return inspect("health").thenAccept(report -> {});
+  }
+
+  /**
    * Returns the operations for other kinds of locks, or empty if the backend supports only mutexes.
    */
   @SuppressWarnings("deprecation") // Earlier backends have only the older method.

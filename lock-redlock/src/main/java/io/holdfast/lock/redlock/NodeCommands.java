@@ -29,6 +29,7 @@ record NodeCommands(String keyPrefix, String owner, String inbox, boolean fenced
       RedisScript.withFencing(NodeCommands.class, "holder.lua", "inspect.lua");
   private static final RedisScript FORCE_RELEASE =
       RedisScript.withFencing(NodeCommands.class, "holder.lua", "force-release.lua");
+  private static final RedisScript HEALTH = RedisScript.of(NodeCommands.class, "health.lua");
   private static final RedisScript RENEW = RedisScript.renewal();
   private static final String NO_WAIT = "0";
 
@@ -130,6 +131,11 @@ record NodeCommands(String keyPrefix, String owner, String inbox, boolean fenced
 
   /** A lease to renew: the attempt that was granted, and the values of its {@code Renewal}. */
   record RenewalItem(Attempt attempt, Duration leaseTime, boolean mayShorten) {}
+
+  /** Checks that the node accepts the writes of a vote. */
+  ScriptCall health(Duration usefulFor) {
+    return new ScriptCall(HEALTH, usefulFor, new String[] {lock("health") + ":health"});
+  }
 
   /** Reads the state of a lock for an operator. */
   ScriptCall inspect(String lockName) {

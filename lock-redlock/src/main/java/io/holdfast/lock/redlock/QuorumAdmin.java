@@ -7,6 +7,7 @@ import io.holdfast.lock.LockHolder.State;
 import io.holdfast.lock.LockList;
 import io.holdfast.lock.LockQuery;
 import io.holdfast.lock.LockReport;
+import io.holdfast.lock.engine.runtime.Engine;
 import io.holdfast.lock.engine.runtime.NoOpLeaseListener;
 import io.holdfast.lock.redis.ClientRequests;
 import io.holdfast.lock.spi.BackendException;
@@ -17,9 +18,12 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
@@ -99,6 +103,39 @@ final class QuorumAdmin {
   /** Ends the lists that wait for other clients. */
   void close() {
     requests.forEach(ClientRequests::cancelLists);
+  }
+
+  /** Completes as soon as a quorum of voting nodes has accepted the probe, or no longer can. */
+  CompletionStage<Void> checkHealth(ScriptCall probe) {
+    CompletableFuture<Void> outcome = new CompletableFuture<>();
+    AtomicInteger accepted = new AtomicInteger();
+    List<String> refusals = new CopyOnWriteArrayList<>();
+    for (QuorumNode node : context.nodes()) {
+      refusal(node, probe)
+          .thenAccept(
+              refusal -> {
+                refusal.ifPresent(refusals::add);
+                if (refusal.isEmpty() && context.quorum().isReachedBy(accepted.incrementAndGet())) {
+                  outcome.complete(null);
+                } else if (context.quorum().isLostWithout(refusals.size())) {
+                  outcome.completeExceptionally(
+                      BackendException.transientFailure(String.join(". ", refusals), null));
+                }
+              });
+    }
+    return outcome;
+  }
+
+  /** A user who may access only some lock names can still acquire those locks. */
+  private static CompletionStage<Optional<String>> refusal(QuorumNode node, ScriptCall probe) {
+    if (node.ineligibleReason() != null) {
+      return CompletableFuture.completedStage(Optional.of(node.address() + " does not vote"));
+    }
+    return node.sendUntracked(probe)
+        .handle(
+            (reply, failure) ->
+                Optional.ofNullable(failure).map(e -> "" + Engine.unwrap(e).getMessage()))
+        .thenApply(reason -> reason.filter(text -> !text.contains("permissions to access")));
   }
 
   // ---- one lock

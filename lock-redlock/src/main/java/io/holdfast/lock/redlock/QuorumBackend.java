@@ -188,6 +188,12 @@ final class QuorumBackend implements LockBackend {
     return admin.list(query);
   }
 
+  /** The timeout is that of a renewal, because a shorter one would close a slow connection. */
+  @Override
+  public CompletionStage<Void> checkHealth() {
+    return admin.checkHealth(context.commands().health(limits.longest()));
+  }
+
   @Override
   public CompletionStage<Boolean> isLocked(LockKind kind, String lockName) {
     return admin.isLocked(lockName);

@@ -2,18 +2,20 @@ package io.holdfast.lock.spring.actuate;
 
 import io.holdfast.lock.LockClient;
 import io.holdfast.lock.LockUnavailableException;
+import io.holdfast.lock.engine.locks.HealthCheck;
 import io.holdfast.lock.redlock.NodeStatus;
 import io.holdfast.lock.redlock.QuorumStatus;
 import io.holdfast.lock.redlock.RedLockClient;
 import io.holdfast.lock.spi.BackendException;
+import io.holdfast.lock.spring.internal.lifecycle.RestartableLockClient;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reports whether locks can be acquired now. A quorum is up while enough nodes vote, because it
- * tolerates the loss of a minority. A single deployment is up if it replies to a read-only request.
+ * Reports whether locks can be acquired now. A quorum is up while a majority of its nodes would
+ * grant a lock. Any other deployment is up while all of its masters would.
  *
  * @param state whether locks can be acquired
  * @param details human-readable details
@@ -23,7 +25,7 @@ record LockHealth(State state, Map<String, @Nullable Object> details) {
   enum State {
     UP,
     DOWN,
-    /** Redis replied, but rejected that request, so it is unknown whether it grants locks. */
+    /** Redis replied, but does not permit the check, so it is unknown whether it grants locks. */
     UNKNOWN
   }
 
@@ -31,25 +33,35 @@ record LockHealth(State state, Map<String, @Nullable Object> details) {
 
   /** Gets the client only now, because a lazy application creates all indicators at its start. */
   static LockHealth of(Supplier<LockClient> bean) {
+    Map<String, @Nullable Object> details = new LinkedHashMap<>();
     try {
-      LockClient client = bean.get();
-      if (client instanceof RedLockClient quorum) {
-        return of(quorum.status());
-      }
-      client.admin().inspect(PROBE);
-      return new LockHealth(State.UP, Map.of());
+      return new LockHealth(check(RestartableLockClient.unwrap(bean.get()), details), details);
     } catch (LockUnavailableException e) {
       boolean isRefused = e.getCause() instanceof BackendException cause && !cause.isRetryable();
       Throwable reason = e.getCause() == null ? e : e.getCause();
-      return new LockHealth(
-          isRefused ? State.UNKNOWN : State.DOWN, Map.of("error", "" + reason.getMessage()));
+      details.put("error", "" + reason.getMessage());
+      return new LockHealth(isRefused ? State.UNKNOWN : State.DOWN, details);
     } catch (RuntimeException e) {
-      return new LockHealth(State.DOWN, Map.of("error", "" + e.getMessage()));
+      details.put("error", "" + e.getMessage());
+      return new LockHealth(State.DOWN, details);
     }
   }
 
-  private static LockHealth of(QuorumStatus status) {
-    Map<String, @Nullable Object> details = new LinkedHashMap<>();
+  private static State check(LockClient client, Map<String, @Nullable Object> details) {
+    if (client instanceof RedLockClient quorum) {
+      QuorumStatus status = quorum.status();
+      describe(status, details);
+      if (!status.isServing()) {
+        return State.DOWN;
+      }
+      HealthCheck.of(client).ifPresent(HealthCheck::run);
+    } else {
+      HealthCheck.of(client).ifPresentOrElse(HealthCheck::run, () -> client.admin().inspect(PROBE));
+    }
+    return State.UP;
+  }
+
+  private static void describe(QuorumStatus status, Map<String, @Nullable Object> details) {
     details.put("voting", status.voting());
     details.put("quorum", status.quorum());
     Map<String, String> nodes = new LinkedHashMap<>();
@@ -59,6 +71,5 @@ record LockHealth(State state, Map<String, @Nullable Object> details) {
           node.detail().isEmpty() ? node.state().name() : node.state() + ": " + node.detail());
     }
     details.put("nodes", nodes);
-    return new LockHealth(status.isServing() ? State.UP : State.DOWN, details);
   }
 }

@@ -14,6 +14,7 @@ import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -22,6 +23,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -88,6 +90,13 @@ public final class ClusterConnection extends CommandConnection {
       }
     }
     return masters;
+  }
+
+  /** Includes one of the slots that have no master. */
+  @Override
+  public IntStream sampleSlots() {
+    Set<@Nullable RedisClusterNode> seen = new HashSet<>();
+    return IntStream.range(0, ClusterSlots.COUNT).filter(slot -> seen.add(masterOf(slot)));
   }
 
   /** Includes the replicas, because a client may subscribe to any node. */

@@ -473,6 +473,11 @@ public final class RedisBackend implements LockBackend {
   }
 
   @Override
+  public CompletionStage<Void> checkHealth() {
+    return new HealthProbe(redis, keys, grants).run();
+  }
+
+  @Override
   public CompletionStage<Boolean> isLocked(LockKind kind, String lockName) {
     return admin.isLocked(kind, lockName);
   }

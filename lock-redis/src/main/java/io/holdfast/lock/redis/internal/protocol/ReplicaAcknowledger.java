@@ -78,6 +78,11 @@ public final class ReplicaAcknowledger implements AutoCloseable {
         .thenApply(replicas -> grant.withGuarantee(new Guarantee.Replicas(replicas)));
   }
 
+  /** Fails unless enough replicas have all earlier grants of the key's master. Writes nothing. */
+  CompletionStage<Void> check(String key) {
+    return masters.of(key).thenCompose(master -> queueOf(master).check());
+  }
+
   private MasterQueue queueOf(ScriptExecutor master) {
     return queues.compute(
         master.address(),
@@ -140,6 +145,18 @@ public final class ReplicaAcknowledger implements AutoCloseable {
       waiting.add(grant);
       sendNext();
       return grant;
+    }
+
+    /** Needs no place in the queue: it waits only for writes that a batch has waited for. */
+    CompletionStage<Void> check() {
+      return master
+          .awaitReplicas(policy.replicas(), policy.timeout())
+          .thenAccept(
+              replicas -> {
+                if (replicas < policy.replicas()) {
+                  throw BackendException.transientFailure(tooFew(replicas), null);
+                }
+              });
     }
 
     private void sendNext() {

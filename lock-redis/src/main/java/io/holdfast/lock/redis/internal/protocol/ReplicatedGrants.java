@@ -48,6 +48,12 @@ final class ReplicatedGrants implements AutoCloseable {
     return acknowledger == null ? listener : new DelayedListener(key, listener, acknowledger);
   }
 
+  /** Fails if grants wait for more replicas than the master of the key has. */
+  CompletionStage<Void> checkReplicas(String key) {
+    ReplicaAcknowledger acknowledger = replicas;
+    return acknowledger == null ? CompletableFuture.completedStage(null) : acknowledger.check(key);
+  }
+
   private record DelayedListener(
       LeaseKey key, GrantListener listener, ReplicaAcknowledger acknowledger)
       implements GrantListener {

@@ -261,6 +261,11 @@ public final class RedisKeys {
     return slotKey(lock(key), "replicated");
   }
 
+  /** Returns the key of health.lua in a slot. The key never exists. */
+  public String health(int slot) {
+    return lock(profile.isSharded() ? SlotTags.of(slot) : "health") + ":health";
+  }
+
   /** Returns a key that all locks of a slot share. */
   private String slotKey(String lock, String name) {
     return profile.isSharded() && profile.keyRule() != ServerProfile.KeyRule.FIRST_KEY

@@ -6,6 +6,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.IntStream;
 
 /**
  * Runs the {@link Scripts} on a server whose scripts cannot run TIME or PUBLISH. Each script gets
@@ -58,6 +59,11 @@ public record RestrictedExecutor(ScriptExecutor redis) implements ScriptExecutor
   @Override
   public List<CompletableFuture<Long>> subscribersByNode(String channel) {
     return redis.subscribersByNode(channel);
+  }
+
+  @Override
+  public IntStream sampleSlots() {
+    return redis.sampleSlots();
   }
 
   @Override

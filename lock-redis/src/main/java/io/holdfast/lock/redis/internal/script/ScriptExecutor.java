@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.IntStream;
 
 /**
  * Runs the scripts of the lock protocol: on one server, on the current master of several, or on a
@@ -58,6 +59,14 @@ public interface ScriptExecutor extends AutoCloseable {
   default List<KeyScanner> scanners() {
     BackendException cannot = BackendException.permanentFailure(address() + " has no SCAN", null);
     return List.of((cursor, pattern, count) -> CompletableFuture.failedStage(cannot));
+  }
+
+  /**
+   * Returns a slot of each shard. By default the shards are unknown, as behind a proxy, and 16
+   * slots are spread evenly.
+   */
+  default IntStream sampleSlots() {
+    return IntStream.range(0, 16).map(i -> i * ClusterSlots.COUNT / 16);
   }
 
   /**

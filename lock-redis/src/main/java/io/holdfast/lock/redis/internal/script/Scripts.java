@@ -91,6 +91,7 @@ public final class Scripts {
       load("common/check-number.lua", "common/lock-state.lua", "lease/poll.lua");
   public static final RedisScript PROBE_KEYS = load("probe/probe-keys.lua");
   public static final RedisScript CLOCK = load(FENCING, "probe/clock.lua");
+  public static final RedisScript HEALTH = load("probe/health.lua");
   public static final RedisScript STILL_HELD = load("lease/still-held.lua");
   public static final RedisScript RAISE_COUNTER = load(FENCING, "lease/raise-counter.lua");
   public static final RedisScript RIGHTS = load("probe/rights.lua");

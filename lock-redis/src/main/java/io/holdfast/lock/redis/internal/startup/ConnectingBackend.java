@@ -256,6 +256,11 @@ final class ConnectingBackend implements LockBackend, SynchronizerBackend {
   }
 
   @Override
+  public CompletionStage<Void> checkHealth() {
+    return send(LockBackend::checkHealth);
+  }
+
+  @Override
   public CompletionStage<Boolean> isLocked(LockKind kind, String lockName) {
     return send(backend -> backend.isLocked(kind, lockName));
   }

@@ -1,0 +1,36 @@
+package io.holdfast.lock.redis.internal.protocol;
+
+import io.holdfast.lock.engine.runtime.Engine;
+import io.holdfast.lock.redis.internal.script.RedisKeys;
+import io.holdfast.lock.redis.internal.script.ScriptExecutor;
+import io.holdfast.lock.redis.internal.script.Scripts;
+import io.holdfast.lock.spi.BackendException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.IntStream;
+
+/** Checks that each master accepts the writes of locks, and has the replicas that grants await. */
+record HealthProbe(ScriptExecutor redis, RedisKeys keys, ReplicatedGrants grants) {
+
+  CompletionStage<Void> run() {
+    IntStream slots = keys.profile().isSharded() ? redis.sampleSlots() : IntStream.of(0);
+    CompletableFuture<?>[] checks = slots.mapToObj(this::check).toArray(CompletableFuture[]::new);
+    return CompletableFuture.allOf(checks).exceptionally(HealthProbe::rethrow);
+  }
+
+  private CompletableFuture<Void> check(int slot) {
+    String key = keys.health(slot);
+    return redis
+        .run(Scripts.HEALTH, new String[] {key})
+        .thenCompose(reply -> grants.checkReplicas(key))
+        .toCompletableFuture();
+  }
+
+  /** A lock would fail in the same way, unless the user may access only some lock names. */
+  private static Void rethrow(Throwable failure) {
+    String reason = String.valueOf(Engine.unwrap(failure).getMessage());
+    throw reason.contains("permissions to access")
+        ? BackendException.permanentFailure(reason, failure)
+        : BackendException.transientFailure(reason, failure);
+  }
+}
