@@ -6,15 +6,21 @@
 local RETAINED = '~'
 
 -- Grants the lock to the requester, and removes it from the queue if it may be there as 'waiter'. The
--- client may retain the lock if 'retained' is true and no other client waits.
+-- client may retain the lock if 'retained' is true and no other client waits. 'isFree' means that its key does not
+-- exist; a handover and a repeated request overwrite the key.
 -- Returns {1, fencing token, now, 1 if the client may retain the lock, else 0}.
-local function grant(lock, now, value, lease, reservedTokens, retained, waiter)
+local function grant(lock, now, value, lease, reservedTokens, retained, waiter, isFree)
   local token = nextFencingToken(ARGV[4], now, reservedTokens)
   if waiter then
     redis.call('ZREM', queueOf(lock), waiter)
     retained = retained and redis.call('EXISTS', queueOf(lock)) == 0
   end
-  redis.call('SET', lock, retained and RETAINED .. value or value, 'PX', lease)
+  value = retained and RETAINED .. value or value
+  if isFree then
+    assert(redis.call('SET', lock, value, 'NX', 'PX', lease), 'the key of a free lock exists')
+  else
+    redis.call('SET', lock, value, 'PX', lease)
+  end
   return {1, token, now, retained and 1 or 0}
 end
 

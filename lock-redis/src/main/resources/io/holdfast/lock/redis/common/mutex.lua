@@ -154,7 +154,8 @@ local function requestLock(lock, now, holder, request, reservedTokens, wasReleas
     -- A repeated request does not make the lock retainable: the client may already use another reply.
     local mayRetain = ARGV[3] == '1' and (retained or not holder)
     local lease = holder and longerOf(request.lease, redis.call('PTTL', lock)) or request.lease
-    return grant(lock, now, request.value, lease, reservedTokens, mayRetain, (waiters or holder) and memberOf(request))
+    local waiter = (waiters or holder) and memberOf(request)
+    return grant(lock, now, request.value, lease, reservedTokens, mayRetain, waiter, not holder and not wasReleased)
   end
   local result = 0
   if request.wait ~= '0' then

@@ -1,3 +1,5 @@
+-- Acquires a free mutex with SET NX PX.
+--
 -- The common case of acquire.lua: the lock is free and has no waiters, and the fencing counter is behind the
 -- clock. A script costs the server CPU for each value, call and function that it creates. So this part runs
 -- first, returns one integer, and gets all that it does not need in one string.
@@ -6,16 +8,24 @@
 --       4 "<inbox> <1 if PUBLISH counts every subscriber> <wait time> <how long it has waited> <overtakes>
 --       <tokens to reserve>", see request.lua
 -- Returns the server time in microseconds, which is also the fencing token
+-- Source: https://redis.io/docs/latest/commands/set/ "Patterns"
 
-if redis.call('EXISTS', KEYS[1], KEYS[1] .. ':queue') == 0 then
-  -- Strings of 16 digits, which sort like their numbers. Converting them would take longer than the command.
-  local time = redis.call('TIME')
-  local micros = time[2]
-  local now = time[1] .. (#micros == 6 and micros or string.sub('00000' .. micros, -6))
+-- A string of 16 digits, which sorts like its number. Converting it would take longer than the command. Dragonfly
+-- returns the parts as numbers.
+local time = redis.call('TIME')
+local now = type(time[2]) == 'string' and #time[2] == 6 and time[1] .. time[2]
+    or string.format('%d%06d', time[1], time[2])
+
+local isAcquired = false
+if redis.call('EXISTS', KEYS[1] .. ':queue') == 0 then
+  -- If the server refuses writes, acquire.lua still reports who holds the lock.
+  local reply = redis.pcall('SET', KEYS[1], ARGV[1], 'NX', 'PX', ARGV[2])
+  isAcquired = reply and not reply.err
+end
+if isAcquired then
   -- Redis 6.0 does not know this option, and changes nothing.
   local last = redis.pcall('SET', ARGV[3], now, 'GET')
   if not last or #last == 16 and last < now then
-    redis.call('SET', KEYS[1], ARGV[1], 'PX', ARGV[2])
     return tonumber(now)
   elseif not last.err then
     redis.call('SET', ARGV[3], last)

@@ -10,11 +10,15 @@ import io.holdfast.server.testing.RespClient;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * The scripts without a client: which waiter gets the lock and the notification, and what happens
@@ -96,6 +100,61 @@ class MutexScriptsIT {
       RespClient client = closed(RespClient.connect(server.port()));
       assertThat(client.command("SUBSCRIBE", "inbox:" + value)).startsWith("*3");
       return client;
+    }
+
+    /** Returns the commands that write the lock during an acquisition, as MONITOR shows them. */
+    private List<String> writesOfAcquire(String value) {
+      RespClient monitor = closed(RespClient.connect(server.port()));
+      monitor.command("MONITOR");
+      acquire(value);
+      redis.command("ECHO", "end");
+      return Stream.generate(monitor::reply)
+          .map(line -> line.substring(line.indexOf("] ") + 2).replace("\"", "").strip())
+          .takeWhile(command -> !command.equals("ECHO end"))
+          .filter(command -> command.startsWith("SET " + KEY) || command.startsWith("DEL "))
+          .toList();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"1700000000000000", "8000000000000000", "7"})
+    void acquire_ofFreeLock_isOneSetNxPx_whateverTheCounter(String counter) {
+      redis.command("SET", FENCE, counter);
+
+      assertThat(writesOfAcquire("a")).containsExactly("SET " + KEY + " a NX PX 60000");
+    }
+
+    @Test
+    void acquire_byWaiter_afterLockExpired_isOneSetNxPx() {
+      acquire("a");
+      acquire("b");
+      redis.command("DEL", KEY);
+
+      assertThat(writesOfAcquire("b")).containsExactly("SET " + KEY + " b NX PX 60000");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+      "RPUSH holdfast:fence 1, WRONGTYPE",
+      "SET holdfast:fence 9007199254740991, beyond 2^53",
+      "ACL SETUSER default -time, ERR"
+    })
+    void acquire_thatFails_leavesNoLock(String preparation, String error) {
+      redis.command(preparation.split(" "));
+
+      String reply =
+          redis.command(
+              "EVAL", Scripts.ACQUIRE.text(), "1", KEY, "a", "60000", FENCE, "inbox 1 0 0 0 0");
+
+      assertThat(reply).startsWith("-").contains(error);
+      assertThat(redis.command("EXISTS", KEY)).isEqualTo(":0\r\n");
+    }
+
+    @Test
+    void acquire_ofHeldLock_whileWritesAreRefused_saysThatItIsHeld() {
+      acquire("a");
+      redis.command("CONFIG", "SET", "min-replicas-to-write", "1");
+
+      assertThat(acquire("b", 0, true).get(0)).isZero();
     }
 
     @Test
