@@ -4,6 +4,7 @@ import static io.holdfast.lock.redis.testing.ShardProxy.Rule.DECLARED_KEYS;
 import static io.holdfast.lock.redis.testing.ShardProxy.Rule.LITERAL_COMMANDS;
 import static io.holdfast.lock.redis.testing.ShardProxy.Rule.NO_PUBLISH;
 import static io.holdfast.lock.redis.testing.ShardProxy.Rule.NO_TIME;
+import static io.holdfast.lock.redis.testing.ShardProxy.Rule.NUMBERS;
 import static io.holdfast.lock.redis.testing.ShardProxy.Rule.SAME_SLOT;
 import static io.holdfast.lock.testkit.RealTime.awaitRenewal;
 import static java.util.concurrent.TimeUnit.MINUTES;
@@ -24,6 +25,7 @@ import io.holdfast.lock.engine.locks.JobRecords;
 import io.holdfast.lock.redis.compatibility.FormatOneClient;
 import io.holdfast.lock.redis.compatibility.FormatOneUser;
 import io.holdfast.lock.redis.internal.script.ClusterSlots;
+import io.holdfast.lock.redis.internal.script.Scripts;
 import io.holdfast.lock.redis.testing.LogWarnings;
 import io.holdfast.lock.redis.testing.RawRedis;
 import io.holdfast.lock.redis.testing.RedisContract;
@@ -390,6 +392,35 @@ class RentedRedisIT {
         await().until(() -> client.admin().list("", 10).isComplete());
         assertThat(client.admin().inspect(LockType.SEMAPHORE, NAME).highestFencingToken())
             .isEqualTo(lease.fencingToken());
+      }
+    }
+
+    @Test
+    void inspect_whereScoresAreNumbers_showsWaiters() throws Exception {
+      StandIn redis = standIn(Service.DECLARED_KEYS_ONLY);
+      LockClient one = connect(redis.client());
+      LockClient other = connect(redis.client());
+      closed(one.lock(NAME).acquire());
+      closed(one.semaphore(NAME, 1).permit().acquire());
+
+      other.lock(NAME).acquireAsync();
+      other.semaphore(NAME, 1).permit().acquireAsync();
+
+      for (LockType type : List.of(LockType.MUTEX, LockType.SEMAPHORE)) {
+        await().until(() -> one.admin().inspect(type, NAME).waiters().size() == 1);
+      }
+    }
+
+    @Test
+    void scriptsThatReadScores_replyTheSame_whereScoresAreNumbers() {
+      RawRedis numbers =
+          RawRedis.at(closed(ShardProxy.inFrontOf(List.of(server.port()), NUMBERS)).port());
+      command("ZADD", KEY, "-1767225600123456", "!", "8000000000000000", "1 holder");
+
+      for (RedisScript script : List.of(Scripts.STILL_HELD, Scripts.POLL)) {
+        String first = script == Scripts.POLL ? KEY : "marker";
+        String[] request = {"EVAL", script.text(), "2", first, KEY, "1 holder"};
+        assertThat(numbers.command(request)).endsWith(":1\r\n").isEqualTo(command(request));
       }
     }
 

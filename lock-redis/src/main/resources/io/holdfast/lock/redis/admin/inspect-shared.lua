@@ -15,6 +15,6 @@ local answer = {
   string.format('%.0f', (tonumber(last) - now) / 1000)
 }
 for _, word in ipairs(redis.call('ZRANGE', queueOf(lock), 0, 999, 'WITHSCORES')) do
-  answer[#answer + 1] = word
+  answer[#answer + 1] = scoreAsText(word)
 end
 return answer

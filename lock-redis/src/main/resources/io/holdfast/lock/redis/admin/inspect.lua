@@ -20,13 +20,13 @@ if holder and kind ~= 'foreign' then
 end
 local answer = {
   holder and ownerOf(holder) or '',
-  tostring(redis.call('PTTL', KEYS[1])),
+  string.format('%.0f', redis.call('PTTL', KEYS[1])),
   string.format('%.0f', microseconds()),
   redis.call('GET', ARGV[4]) or '0',
   checkNumber(holder or ''),
   kind
 }
 for _, word in ipairs(redis.call('ZRANGE', queueOf(KEYS[1]), 0, 999, 'WITHSCORES')) do
-  answer[#answer + 1] = word
+  answer[#answer + 1] = scoreAsText(word)
 end
 return answer

@@ -127,7 +127,7 @@ local function enqueue(queue, now, request, milliseconds)
   local since = waitingSince(now - request.waited, redis.call('ZSCORE', queue, member))
   redis.call('ZADD', queue, string.format('%.0f', since), member)
   if redis.call('PTTL', queue) < milliseconds then
-    redis.call('PEXPIRE', queue, milliseconds)
+    redis.call('PEXPIRE', queue, string.format('%.0f', milliseconds))
   end
 end
 

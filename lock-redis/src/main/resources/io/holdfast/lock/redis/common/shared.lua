@@ -27,12 +27,13 @@ local function watchersOf(lock)
   return string.sub(lock, -8) == '}:leader' and lock .. ':watchers' or nil
 end
 
+-- In Lua 5.4, a score can be a float, which math.floor converts to the integer that a reply needs.
 local function held(lock)
-  return tonumber(redis.call('ZSCORE', lock, '#') or '0')
+  return math.floor(redis.call('ZSCORE', lock, '#') or 0)
 end
 
 local function lastToken(lock)
-  return -tonumber(redis.call('ZSCORE', lock, '!'))
+  return -math.floor(redis.call('ZSCORE', lock, '!'))
 end
 
 -- Returns the capacity: the number in the request, unless the capacity of the semaphore was changed for all

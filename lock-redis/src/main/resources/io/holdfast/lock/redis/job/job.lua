@@ -13,4 +13,4 @@ if record == ARGV[1] then
   local keptFor = math.max(tonumber(ARGV[3]), redis.call('PTTL', KEYS[1]))
   redis.call('SET', KEYS[1], record, 'PX', string.format('%.0f', keptFor))
 end
-return {record, string.format('%.0f', microseconds()), tostring(redis.call('EXISTS', KEYS[2]))}
+return {record, string.format('%.0f', microseconds()), redis.call('EXISTS', KEYS[2]) == 1 and '1' or '0'}

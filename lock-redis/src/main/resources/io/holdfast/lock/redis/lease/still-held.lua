@@ -11,7 +11,7 @@ for i = 1, #ARGV do
   local holder = redis.pcall('GET', KEYS[i + 1])
   if type(holder) == 'table' then
     holder = redis.pcall('ZSCORE', KEYS[i + 1], ARGV[i])
-    results[i] = type(holder) == 'string' and 1 or 0
+    results[i] = holder and type(holder) ~= 'table' and 1 or 0
   else
     results[i] = holder == ARGV[i] and 1 or 0
   end

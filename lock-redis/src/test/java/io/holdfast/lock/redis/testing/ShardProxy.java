@@ -27,6 +27,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * One address in front of one or more servers, as the services that people rent have. Each command
@@ -63,6 +64,22 @@ public final class ShardProxy implements AutoCloseable {
           end
         end
         """),
+
+    /** A script may write only the keys that it declares: Kvrocks's lua-strict-key-accessing. */
+    DECLARED_WRITES(
+        """
+        if string.find(' SET DEL PEXPIRE ZADD ZREM HSETNX ', ' ' .. name .. ' ') and not declared[args[1]] then
+          return 'ERR Script attempted to access key which is not in the allowed keys list'
+        end
+        """),
+
+    /**
+     * A script gets TIME, in whole milliseconds, and scores as numbers, as in Dragonfly's source.
+     */
+    NUMBERS(""),
+
+    /** The channels of a SUBSCRIBE must be in one slot, as those of SSUBSCRIBE. */
+    SUBSCRIBE_ONE_SLOT(""),
 
     /** A script cannot run TIME. */
     NO_TIME(
@@ -110,17 +127,30 @@ public final class ShardProxy implements AutoCloseable {
           local args = {...}
           %s
         end
+        local function converted(reply, name, ...)
+          %s
+          return reply
+        end
         redis = {sha1hex = server.sha1hex, acl_check_cmd = %s}
         function redis.call(...)
           local refused = refusal(...)
           if refused then error({err = refused}) end
-          return server.call(...)
+          return converted(server.call(...), ...)
         end
         function redis.pcall(...)
           local refused = refusal(...)
           if refused then return {err = refused} end
-          return server.pcall(...)
+          return converted(server.pcall(...), ...)
         end
+      end
+      """;
+
+  private static final String TO_NUMBERS =
+      """
+      if name == 'TIME' then return {tonumber(reply[1]), reply[2] - reply[2] % 1000} end
+      if name == 'ZSCORE' and type(reply) == 'string' then return tonumber(reply) end
+      for _, word in ipairs({...}) do
+        for i = 2, word == 'WITHSCORES' and #reply or 0, 2 do reply[i] = tonumber(reply[i]) end
       end
       """;
 
@@ -133,6 +163,7 @@ public final class ShardProxy implements AutoCloseable {
   /** The digest of each script with its guard, by the digest that the client knows. */
   private final Map<String, String> digests = new ConcurrentHashMap<>();
 
+  private final Map<Integer, String> errors = new ConcurrentHashMap<>();
   private final ServerSocket listening;
   private final Set<Socket> clients = ConcurrentHashMap.newKeySet();
   private final ExecutorService threads = Executors.newCachedThreadPool();
@@ -142,7 +173,9 @@ public final class ShardProxy implements AutoCloseable {
     this.rules = rules;
     String checks = rules.stream().map(rule -> rule.check).collect(Collectors.joining("\n"));
     String aclCheck = rules.contains(Rule.REDIS_6_0) ? "nil" : "server.acl_check_cmd";
-    this.guard = checks.isBlank() ? "" : GUARD.formatted(checks, aclCheck);
+    String conversion = rules.contains(Rule.NUMBERS) ? TO_NUMBERS : "";
+    this.guard =
+        (checks + conversion).isBlank() ? "" : GUARD.formatted(checks, conversion, aclCheck);
     this.listening = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
   }
 
@@ -177,6 +210,15 @@ public final class ShardProxy implements AutoCloseable {
 
   public String uri() {
     return "redis://127.0.0.1:" + port();
+  }
+
+  /** Replies to each script for the shard with this error, until {@link #heal}. */
+  public void failScripts(int shard, String error) {
+    errors.put(shard, error);
+  }
+
+  public void heal() {
+    errors.clear();
   }
 
   private void accept() {
@@ -236,6 +278,10 @@ public final class ShardProxy implements AutoCloseable {
         reply("-ERR wrong number of arguments for 'hello' command\r\n");
       } else if (command.equals("HELLO") && rules.contains(Rule.HIDES_CLUSTER)) {
         reply(shard.command(request).replace("$7\r\ncluster", "$10\r\nstandalone"));
+      } else if (command.equals("SUBSCRIBE")
+          && rules.contains(Rule.SUBSCRIBE_ONE_SLOT)
+          && hasSeveralSlots(Stream.of(request).skip(1).map(ShardProxy::text))) {
+        reply("-CROSSSLOT Keys in request don't hash to the same slot\r\n");
       } else if (command.equals("SUBSCRIBE") && !isSubscribed) {
         isSubscribed = true;
         shard.request(request);
@@ -252,11 +298,14 @@ public final class ShardProxy implements AutoCloseable {
     private String runScript(
         RespClient shard, boolean hasSource, byte[][] request, List<String> keys) {
       String script = text(request[1]);
+      String error = errors.get(backends.indexOf(shard));
+      if (error != null) {
+        return "-" + error + "\r\n";
+      }
       if (rules.contains(Rule.NEEDS_KEY) && keys.isEmpty()) {
         return "-ERR a script needs at least one key\r\n";
       }
-      if (rules.contains(Rule.SAME_SLOT)
-          && keys.stream().map(ClusterSlots::of).distinct().count() > 1) {
+      if (rules.contains(Rule.SAME_SLOT) && hasSeveralSlots(keys.stream())) {
         return "-ERR eval/evalsha command keys must be in same slot\r\n";
       }
       if (rules.contains(Rule.LITERAL_COMMANDS) && COMPUTED_COMMAND.matcher(script).find()) {
@@ -288,6 +337,10 @@ public final class ShardProxy implements AutoCloseable {
       OutputStream out = client.getOutputStream();
       out.write(raw.getBytes(StandardCharsets.ISO_8859_1));
     }
+  }
+
+  private static boolean hasSeveralSlots(Stream<String> keys) {
+    return keys.map(ClusterSlots::of).distinct().count() > 1;
   }
 
   private static List<String> keysOf(String command, byte[][] request) {

@@ -34,7 +34,7 @@ public record StandIn(ShardProxy proxy, List<TestServer> servers) implements Aut
     CHECKING_PROXY(2, SAME_SLOT, NEEDS_KEY),
 
     /** Dragonfly with its default settings. */
-    DECLARED_KEYS_ONLY(1, DECLARED_KEYS),
+    DECLARED_KEYS_ONLY(1, DECLARED_KEYS, Rule.NUMBERS),
 
     /** ElastiCache Serverless: one node of a cluster that has all slots. */
     SERVERLESS(1, NEEDS_KEY, DECLARED_KEYS, NO_TIME, NO_PUBLISH),

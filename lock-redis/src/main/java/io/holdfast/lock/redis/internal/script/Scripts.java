@@ -24,6 +24,8 @@ public final class Scripts {
 
   private static final String FENCING = "common/fencing.lua";
   private static final String OWNER = "common/owner.lua";
+  private static final String SCORE = "common/score.lua";
+  private static final String LOCK_STATE = SCORE + " common/check-number.lua common/lock-state.lua";
 
   /** The files that the scripts of mutexes have in common. */
   private static final String MUTEX =
@@ -56,16 +58,14 @@ public final class Scripts {
       load(FENCING, "common/deadline.lua", "mutex/renew.lua");
   public static final RedisScript FORCE_RELEASE = load(MUTEX, OWNER, "admin/force-release.lua");
   public static final RedisScript INSPECT =
-      load(MUTEX, OWNER, "common/check-number.lua", "admin/inspect.lua");
+      load(MUTEX, OWNER, "common/check-number.lua", SCORE, "admin/inspect.lua");
   public static final RedisScript IS_LOCKED = load("mutex/is-locked.lua");
   public static final RedisScript READ_LOCKS = load(FENCING, OWNER, "admin/read-locks.lua");
   public static final RedisScript NOTIFY = load("common/check-number.lua", "admin/notify.lua");
   public static final RedisScript ASK_CLIENTS = load("admin/ask-clients.lua");
   public static final RedisScript ANSWER_CLIENT = load("admin/answer-client.lua");
-  public static final RedisScript ASK_HOLDER =
-      load("common/check-number.lua", "common/lock-state.lua", "admin/ask-holder.lua");
-  public static final RedisScript ANSWER_HOLDER =
-      load("common/check-number.lua", "common/lock-state.lua", "admin/answer-holder.lua");
+  public static final RedisScript ASK_HOLDER = load(LOCK_STATE, "admin/ask-holder.lua");
+  public static final RedisScript ANSWER_HOLDER = load(LOCK_STATE, "admin/answer-holder.lua");
   public static final RedisScript UNTRACK = load("lease/untrack.lua");
 
   // ---- other synchronizers
@@ -77,7 +77,7 @@ public final class Scripts {
       load(SHARED, "common/deadline.lua", "shared/shared-renew.lua");
   public static final RedisScript SHARED_IS_LOCKED = load(FENCING, "shared/shared-is-locked.lua");
   public static final RedisScript EXCHANGE = load(SHARED, "shared/exchange.lua");
-  public static final RedisScript INSPECT_SHARED = load(SHARED, "admin/inspect-shared.lua");
+  public static final RedisScript INSPECT_SHARED = load(SHARED, SCORE, "admin/inspect-shared.lua");
   public static final RedisScript FORCE_RELEASE_SHARED =
       load(SHARED, OWNER, "admin/force-release-shared.lua");
   public static final RedisScript PERMITS = load(SHARED, "shared/permits.lua");
@@ -87,8 +87,7 @@ public final class Scripts {
 
   // ---- checks
 
-  public static final RedisScript POLL =
-      load("common/check-number.lua", "common/lock-state.lua", "lease/poll.lua");
+  public static final RedisScript POLL = load(LOCK_STATE, "lease/poll.lua");
   public static final RedisScript PROBE_KEYS = load("probe/probe-keys.lua");
   public static final RedisScript CLOCK = load(FENCING, "probe/clock.lua");
   public static final RedisScript HEALTH = load("probe/health.lua");
