@@ -44,8 +44,16 @@ public final class HostNames {
     return names.values().stream().mapToLong(KnownAddresses::extraNanos).max().orElse(0);
   }
 
-  /** Returns the names whose last answer has this address. */
+  /**
+   * Returns the names whose last answer has this address. Returns none if the connection was
+   * requested by IP address, because its next attempt cannot go to another address.
+   */
   List<KnownAddresses> withAddress(SocketAddress address) {
+    if (address instanceof InetSocketAddress ip
+        && !ip.isUnresolved()
+        && JvmResolver.isFixed(ip.getHostString())) {
+      return List.of();
+    }
     return names.values().stream().filter(name -> name.addresses().contains(address)).toList();
   }
 }

@@ -14,6 +14,7 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.netty.util.NetUtil;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -48,7 +49,8 @@ class NewConnectionTest {
   private void lookUpSixFrom(int firstPort) {
     List<InetSocketAddress> six =
         IntStream.range(firstPort, firstPort + 6)
-            .mapToObj(port -> new InetSocketAddress(NetUtil.LOCALHOST4, port))
+            .mapToObj(
+                port -> new InetSocketAddress(JvmResolver.named("locks", NetUtil.LOCALHOST4), port))
             .toList();
     name.lookUpSoon(time.nanoTime(), () -> CompletableFuture.completedStage(six));
   }
@@ -60,6 +62,10 @@ class NewConnectionTest {
 
   /** Connects to the first address, and sends a request. */
   private EmbeddedChannel connect() {
+    return connect(name.addresses().get(0));
+  }
+
+  private EmbeddedChannel connect(InetSocketAddress address) {
     // Its remote address is not the server's, as behind a proxy.
     EmbeddedChannel socket = new EmbeddedChannel();
     socket
@@ -67,7 +73,7 @@ class NewConnectionTest {
         .addLast(
             new RedisHandshakeHandler(any -> new CompletableFuture<>(), resources, Duration.ZERO));
     NewConnection.watch(socket, names, runningTime, CONNECT_TIMEOUT);
-    var unused = socket.connect(name.addresses().get(0));
+    var unused = socket.connect(address);
     socket.writeOutbound("HELLO");
     sockets.add(socket);
     return socket;
@@ -99,6 +105,16 @@ class NewConnectionTest {
 
     assertThat(secondsUntilGivenUp(socket)).isEqualTo(CONNECT_TIMEOUT.toSeconds());
     assertThat(socket.isOpen()).isFalse();
+  }
+
+  @Test
+  void connectionByIpAddress_getsTheWholeConnectTimeout_althoughANameListsThatAddress()
+      throws Exception {
+    EmbeddedChannel socket =
+        connect(new InetSocketAddress(InetAddress.getByAddress(new byte[] {127, 0, 0, 1}), 1));
+
+    assertThat(socket.config().getConnectTimeoutMillis()).isEqualTo(CONNECT_TIMEOUT.toMillis());
+    assertThat(secondsUntilGivenUp(socket)).isEqualTo(CONNECT_TIMEOUT.toSeconds());
   }
 
   @Test
