@@ -34,6 +34,11 @@ local function memberOf(request)
       .. request.value
 end
 
+-- Returns whether a poll gets the result LEFT_QUEUE: see request.lua.
+local function hasLeftQueue(lock, holder, request)
+  return not isHolder(request.value, holder) and not redis.call('ZSCORE', queueOf(lock), memberOf(request))
+end
+
 -- Finds the first live waiter that was queued before the given time, and notifies its client that it has
 -- the lock: "<fencing token> <time of the grant, microseconds> <value>". A waiter is removed if its wait
 -- time has ended or its client is not subscribed.

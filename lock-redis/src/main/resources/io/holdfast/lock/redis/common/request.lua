@@ -10,6 +10,12 @@
 --     (see recordLastToken); without one -1 if the client wanted to retain the lock, else 0
 --   5 overtakes waiters that have waited less than this time in microseconds
 --   6 number of further fencing tokens to reserve, 7 permits, 8 capacity
+--
+-- One more value after the last request marks a poll: the repetition of a request that was queued. Its client accepts
+-- a handover by message, so a poll can arrive after its own lease has begun. If that lease has lost its key, and
+-- another client has had the lock since, a new grant of the same value would hide the loss. So a poll that neither
+-- holds the lock nor is queued changes nothing, and gets this result. A client that still waits sends a new request.
+local LEFT_QUEUE = 3
 
 local function requestAt(first)
   return {

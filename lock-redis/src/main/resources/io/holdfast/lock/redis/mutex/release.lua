@@ -4,7 +4,8 @@
 -- If no request follows, uncontended-release.lua runs first and restores these arguments.
 --
 -- KEYS  1 the lock: see mutex.lua
--- ARGV  1..4 see request.lua, 5..10 the request that is released, 11.. the next request; may be missing
+-- ARGV  1..4 see request.lua, 5..10 the request that is released, 11..16 the next request, if any,
+--       17 only if that is a poll
 -- Returns {1} released, {2} another client holds it, {3} it does not exist; with a next request followed by
 --         what acquire.lua returns for it
 -- Source: compare and delete, https://redis.io/docs/latest/develop/clients/patterns/distributed-locks/
@@ -34,7 +35,12 @@ else
 end
 
 local result = {released}
-if ARGV[11] then
+if ARGV[17] and hasLeftQueue(lock, holder, requestAt(11)) then
+  result = {released, unpack(refusal(LEFT_QUEUE, 0, microseconds(), holder))}
+  if released == 1 then
+    handOver(lock, ARGV[5])
+  end
+elseif ARGV[11] then
   -- No DEL is needed: the next holder overwrites the key.
   local nextRequest = requestAt(11)
   local reply =

@@ -6,7 +6,7 @@
 --
 -- ARGV  1 value, after "~" if the client wants to retain the lock, 2 lease time in ms, 3 the fencing counter,
 --       4 "<inbox> <1 if PUBLISH counts every subscriber> <wait time> <how long it has waited> <overtakes>
---       <tokens to reserve>", see request.lua
+--       <tokens to reserve>", see request.lua, 5 only for a poll
 -- Returns the server time in microseconds, which is also the fencing token
 -- Source: https://redis.io/docs/latest/commands/set/ "Patterns"
 
@@ -17,7 +17,7 @@ local now = type(time[2]) == 'string' and #time[2] == 6 and time[1] .. time[2]
     or string.format('%d%06d', time[1], time[2])
 
 local isAcquired = false
-if redis.call('EXISTS', KEYS[1] .. ':queue') == 0 then
+if not ARGV[5] and redis.call('EXISTS', KEYS[1] .. ':queue') == 0 then
   -- If the server refuses writes, acquire.lua still reports who holds the lock.
   local reply = redis.pcall('SET', KEYS[1], ARGV[1], 'NX', 'PX', ARGV[2])
   isAcquired = reply and not reply.err
@@ -38,5 +38,5 @@ local inbox, countsAll, wait, waited, overtakes, reservedTokens =
     string.match(request[4], '^(%S+) (%S+) (%S+) (%S+) (%S+) (%S+)$')
 local retains, value = string.match(request[1], '^(~?)(.*)$')
 local ARGV = {inbox, countsAll, retains == '~' and '1' or '0', request[3], value, request[2], wait, waited,
-    overtakes, reservedTokens}
+    overtakes, reservedTokens, request[5]}
 

@@ -2,7 +2,7 @@
 -- a new lease time, unless more is left.
 --
 -- KEYS  see shared.lua
--- ARGV  1..5 see shared.lua, 6..13 the request
+-- ARGV  1..5 see shared.lua, 6..13 the request, 14 only for a poll
 -- Returns as acquire.lua does; of several holders, it reports the one whose grant ends first
 
 local lock = ARGV[5]
@@ -25,6 +25,9 @@ end
 
 local capacity = capacityOf(lock, request.capacity)
 local mayFit = tonumber(request.permits) <= capacity
+if ARGV[14] and mayFit and not redis.call('ZSCORE', queue, waiter) then
+  return refusal(LEFT_QUEUE, 0, now)
+end
 -- A client sends its requests for a lock one after another, so this one may have waited in the client
 -- first. It gets the position that it would have in a single queue of all clients.
 local since = now - request.waited

@@ -86,8 +86,8 @@ class LockStatesTest {
           """
           MUTEX | 7 | a release does not compare the value | if isHolder(ARGV[5], holder) then | if holder then
           MUTEX | 11 | the common release does not compare the value | redis.pcall('GET', KEYS[1]) == ARGV[1] | redis.pcall('GET', KEYS[1])
-          MUTEX | 6 | the common release ignores the queue | " and redis.call('EXISTS', KEYS[1] .. ':queue') == 0" | ""
-          MUTEX | 9 | the common acquire ignores the queue | redis.call('EXISTS', KEYS[1] .. ':queue') == 0 then | true then
+          MUTEX | 6 | the common release ignores the queue | ARGV[1] and redis.call('EXISTS', KEYS[1] .. ':queue') == 0 | ARGV[1]
+          MUTEX | 9 | the common acquire ignores the queue | ARGV[5] and redis.call('EXISTS', KEYS[1] .. ':queue') == 0 | ARGV[5]
           MUTEX | 8 | a reservation counts as a grant | now + 3600000000 | now
           MUTEX | 8 | a waiter stays queued after its grant | redis.call('ZREM', queue, head[1]) | ""
           MUTEX | 7 | a cancelled waiter stays queued | redis.call('ZREM', queueOf(lock), memberOf(requestAt(5))) | ""

@@ -54,7 +54,9 @@ import org.slf4j.LoggerFactory;
  * reply.
  *
  * <p>A waiter is registered by its token before its first request is sent, and removed when the
- * lock is granted or released. So a message about a grant always finds its listener.
+ * lock is granted or released. So a message about a grant always finds its listener. Only a waiter
+ * that was queued accepts such a grant, and its further requests are polls, which cannot acquire
+ * the lock a second time: see request.lua.
  *
  * <p>Redis runs all scripts on one thread, so the common case is short: for a free lock without
  * waiters, an acquisition runs four commands and a release three, and each replies with one
@@ -76,6 +78,7 @@ public final class RedisBackend implements LockBackend {
 
   private static final long ACQUIRED = 1;
   private static final long QUEUED = 2;
+  private static final long LEFT_QUEUE = 3;
 
   /** The number of values in the reply to a refused request before the name of the holder. */
   private static final int BEFORE_HOLDER = 3;
@@ -100,6 +103,9 @@ public final class RedisBackend implements LockBackend {
   private final QueuePoller poller;
   private final AtomicBoolean hasIgnoredMessage = new AtomicBoolean();
   private final Map<String, Waiter> waiters = new ConcurrentHashMap<>();
+
+  /** The tokens of grants that came as a message. A request that crosses the message is a poll. */
+  private final Set<String> handedOver = ConcurrentHashMap.newKeySet();
 
   public RedisBackend(
       ScriptExecutor server,
@@ -189,7 +195,7 @@ public final class RedisBackend implements LockBackend {
     // Taken before the request is sent, because the lease time counts from here.
     long sentAt = time.nanoTime();
     RedisScript script = ScriptArguments.isMutex(key) ? Scripts.ACQUIRE : Scripts.SHARED_ACQUIRE;
-    String[] request = arguments.acquire(key);
+    String[] request = markedIfPoll(key, waiter, arguments.acquire(key));
     CompletionStage<AcquireReply> replied =
         redis
             .run(script, arguments.keys(key), request)
@@ -247,6 +253,12 @@ public final class RedisBackend implements LockBackend {
     return present == null ? waiter : present;
   }
 
+  private String[] markedIfPoll(LeaseKey key, @Nullable Waiter waiter, String[] request) {
+    boolean isPoll =
+        waiter != null && (waiter.queuedAt != null || handedOver.contains(key.token()));
+    return isPoll ? ScriptArguments.asPoll(request) : request;
+  }
+
   private AcquireReply acquireReply(
       LeaseKey key, @Nullable Waiter waiter, long sentAt, List<Long> answer, int reservedTokens) {
     if (redis.clock(arguments.slot(key)).record(sentAt, time.nanoTime(), answer.get(2)) != 0) {
@@ -255,6 +267,9 @@ public final class RedisBackend implements LockBackend {
     if (answer.get(0) == ACQUIRED) {
       waiters.remove(key.token());
       return new AcquireReply.Granted(answer.get(1), sentAt, reservedTokens);
+    }
+    if (answer.get(0) == LEFT_QUEUE && waiter != null) {
+      return onLeftQueue(key, waiter).heldBy(ownerName(answer, BEFORE_HOLDER));
     }
     boolean isQueued = answer.get(0) == QUEUED || !key.waitTime().isZero();
     if (waiter != null) {
@@ -270,6 +285,16 @@ public final class RedisBackend implements LockBackend {
       waiters.remove(key.token());
     }
     return answer.get(0) == QUEUED ? taken.queued() : taken;
+  }
+
+  /** Makes a lease verify its lock, or else makes the acquisition send a new request. */
+  private AcquireReply.Taken onLeftQueue(LeaseKey key, Waiter waiter) {
+    waiters.remove(key.token());
+    if (handedOver.remove(key.token())) {
+      leaseListener.changed(key.kind().family(), key.lockName());
+    }
+    waiter.listener.askAgain();
+    return new AcquireReply.Taken(Duration.ZERO).queued();
   }
 
   /** Returns the name whose bytes are at the end of a reply. */
@@ -298,6 +323,7 @@ public final class RedisBackend implements LockBackend {
   @Override
   public void forget(LeaseKey key) {
     waiters.remove(key.token());
+    handedOver.remove(key.token());
   }
 
   /** Prepares a release, and returns the function that has to receive its reply. */
@@ -353,7 +379,7 @@ public final class RedisBackend implements LockBackend {
         redis.run(
             Scripts.RELEASE_AND_ACQUIRE,
             arguments.keys(next),
-            arguments.releaseAndAcquire(released, next));
+            markedIfPoll(next, waiter, arguments.releaseAndAcquire(released, next)));
     CompletionStage<ReleaseReply> ofRelease =
         answers.thenApply(all -> onReply.apply(releaseReply(all.get(0))));
     CompletionStage<AcquireReply> ofNext =
@@ -523,20 +549,19 @@ public final class RedisBackend implements LockBackend {
   }
 
   private void onGrant(GrantMessage grant) {
-    Waiter waiter = waiters.remove(grant.token());
+    Waiter waiter = waiters.get(grant.token());
     if (waiter == null) {
       return; // The acquisition has ended; its release will find the grant and free the lock.
     }
-    if (grant.isRefusal()) {
-      waiter.listener.refused();
-      return;
-    }
-    ClockReference queuedAt = waiter.queuedAt;
-    OptionalLong validFrom =
-        queuedAt == null
-            ? OptionalLong.empty()
-            : queuedAt.toLocalNanos(grant.sentAtMicros(), time.nanoTime());
+    OptionalLong validFrom = waiter.validFrom(grant, time.nanoTime());
     if (validFrom.isPresent()) {
+      handedOver.add(grant.token()); // First, so that a request finds either this or the waiter.
+    }
+    if (!waiters.remove(grant.token(), waiter)) {
+      handedOver.remove(grant.token());
+    } else if (grant.isRefusal()) {
+      waiter.listener.refused();
+    } else if (validFrom.isPresent()) {
       waiter.listener.granted(
           new AcquireReply.Granted(
               grant.fencingToken(), validFrom.getAsLong(), waiter.reservedTokens));
@@ -574,6 +599,19 @@ public final class RedisBackend implements LockBackend {
     Waiter(GrantListener listener, int reservedTokens) {
       this.listener = listener;
       this.reservedTokens = reservedTokens;
+    }
+
+    /**
+     * Returns when the lease begins, or nothing if a request has to confirm the grant. A grant from
+     * before the last refusal has ended.
+     */
+    OptionalLong validFrom(GrantMessage grant, long now) {
+      ClockReference refusedAt = queuedAt;
+      return grant.isRefusal()
+              || refusedAt == null
+              || grant.sentAtMicros() < refusedAt.serverMicros()
+          ? OptionalLong.empty()
+          : refusedAt.toLocalNanos(grant.sentAtMicros(), now);
     }
   }
 }

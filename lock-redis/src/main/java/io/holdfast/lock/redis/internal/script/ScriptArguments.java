@@ -282,6 +282,13 @@ public final class ScriptArguments {
     };
   }
 
+  /** Marks the last request in these arguments as a poll: see request.lua. */
+  public static String[] asPoll(String... values) {
+    String[] marked = Arrays.copyOf(values, values.length + 1);
+    marked[values.length] = "poll";
+    return marked;
+  }
+
   /** Builds the arguments of end-retention.lua. */
   public String[] endRetention(LeaseKey key) {
     return mutex(key.lockName(), value(key), text(key.turn().lastToken()));

@@ -99,6 +99,38 @@ class RedisBackendTest {
     assertThat(reply).isCompletedWithValue(new Taken(Duration.ofMillis(700)));
   }
 
+  // ---- polls
+
+  @Test
+  void request_thatCrossesTheMessageOfItsGrant_isAPoll() {
+    queue();
+    inbox.onMessage.accept("42 5000000 t0ken@app@host 7");
+
+    assertThat(acquire(KEY)).isNotDone();
+
+    assertThat(listener.grants).hasSize(1);
+    assertThat(node.last().args()).endsWith("poll");
+  }
+
+  @Test
+  void releaseAndAcquire_forAQueuedWaiter_isAPoll() {
+    queue();
+
+    backend.releaseAndAcquire(new LeaseKey("job", "earlier", LEASE, LEASE), KEY, listener);
+
+    assertThat(node.last().args()).hasSize(17).endsWith("poll");
+  }
+
+  @Test
+  void message_ofAGrantFromBeforeTheLastRefusal_startsNoLease() {
+    queue();
+
+    inbox.onMessage.accept("42 4999999 t0ken@app@host 7");
+
+    assertThat(listener.grants).isEmpty();
+    assertThat(listener.retries).isOne();
+  }
+
   // ---- acquire
 
   @Test

@@ -258,6 +258,16 @@ class MutexScriptsIT {
     }
 
     @Test
+    void releaseAndAcquire_forAPollThatHasLeftTheQueue_onlyReleases() {
+      acquire("a");
+      String values =
+          "inbox:a 1 0 %s a 60000 60000 0 0 0 a2 60000 60000 0 0 0 poll".formatted(FENCE);
+
+      assertThat(run(Scripts.RELEASE_AND_ACQUIRE, values.split(" "))).startsWith(1L, 3L);
+      assertThat(redis.command("EXISTS", KEY, QUEUE)).isEqualTo(":0\r\n");
+    }
+
+    @Test
     void releaseAndAcquire_reservesFencingTokensForLocalHandovers() {
       acquire("a");
 
