@@ -198,7 +198,7 @@ final class MistakesCode {
 
     @Cacheable("totals")
     public int total(long order) {
-      return lockedTotals.total(order); // the method above, in another bean
+      return lockedTotals.total(order); // locked and cached, in another bean
     }
   }
 }

@@ -79,7 +79,7 @@ final class SpringCode {
     void close(long id);
   }
 
-  /** The cases of docs/choosing.md whose work has parts. */
+  /** The cases of docs/recipes.md whose work has parts. */
   static class Parts {
 
     private final Shops shops;
@@ -107,7 +107,7 @@ final class SpringCode {
     Place find(String address);
   }
 
-  /** The frequent cases of docs/choosing.md. */
+  /** The frequent cases of docs/recipes.md. */
   static class FrequentCases {
 
     private final Geocoder geocoder;

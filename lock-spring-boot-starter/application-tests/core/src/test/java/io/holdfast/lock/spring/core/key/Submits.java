@@ -22,7 +22,15 @@ import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.module.SimpleModule;
 import tools.jackson.databind.ser.std.ToStringSerializerBase;
 
-/** The bean of docs/duplicates.md. */
+/**
+ * Describes the user and the arguments of a request, for the annotation of docs/duplicates.md.
+ *
+ * <p>Form objects count as equal if their getters and public fields, including inherited ones, have
+ * the same values. A form must not contain cycles.
+ *
+ * <p>If an argument is a {@code ServletRequest} or {@code WebRequest}, only the request parameters
+ * are compared. A method that reads the body from the request needs its own key.
+ */
 @Component("submits")
 class Submits {
 
