@@ -223,10 +223,11 @@ public interface DistributedLock {
    *       {@link #asReentrantLock()} to get an exception instead.
    *   <li>If a thread has lost a renewed lease and locks again before unlocking, that call throws a
    *       {@link LeaseLostException}. This also applies to {@code tryLock()}. The next call gets a
-   *       new lease. No exception is thrown if the lost lease was a fixed lease, or if the thread
-   *       has already observed the loss once for each hold. A thread observes the loss by querying
-   *       the {@link ReentrantDistributedLock}, for example with {@code isHeldByCurrentThread()},
-   *       or the lease, for example with {@code isHeld()}.
+   *       new lease. No exception is thrown if the lost lease was a fixed lease, if the thread
+   *       released or force-released the lease itself, or if the thread has already observed the
+   *       loss once for each hold. A thread observes the loss by querying the {@link
+   *       ReentrantDistributedLock}, for example with {@code isHeldByCurrentThread()}, or the
+   *       lease, for example with {@code isHeld()}.
    *   <li>The {@code unlock()} of the earlier call still reports the loss. For this purpose, the
    *       last 100 lost locks of each thread are remembered.
    *   <li>If a thread ends without unlocking, the lock expires after the lease time. If the lease

@@ -20,6 +20,10 @@ import java.util.function.Consumer;
  * while the machine is suspended and the monotonic clock stands still. Use the {@linkplain
  * #fencingToken() fencing token} to protect the resource in these cases.
  *
+ * <p>If a host loses power or its network, any lock that it held or waited for stays blocked for up
+ * to one lease time plus half a second. In a cluster, the same delay occurs if a process dies while
+ * it waits for the lock.
+ *
  * <p>Thread-safe. A lease does not belong to the acquiring thread.
  */
 public interface Lease extends AutoCloseable {
@@ -150,6 +154,10 @@ public interface Lease extends AutoCloseable {
   /**
    * Registers an action that runs once on a callback thread when the lease is lost, or immediately
    * if the lease has already been lost.
+   *
+   * <p>If a key is deleted in Redis, the holder of a mutex, write lock or term notices within
+   * milliseconds. This detection needs client tracking, and starts half a second after the lock was
+   * acquired. Readers and permit holders notice only at their next renewal.
    *
    * @param action receives the exception that {@link #ensureHeld()} would throw
    * @return this lease

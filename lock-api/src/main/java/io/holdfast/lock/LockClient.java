@@ -91,7 +91,7 @@ public interface LockClient extends AutoCloseable {
 
   /**
    * Returns a lock that holds several mutexes together. The lease is lost as soon as any of the
-   * mutexes is lost.
+   * mutexes is lost, but the other mutexes stay held until the lease is closed.
    *
    * <p>The mutexes are acquired one after another in the order of their names, so that two clients
    * cannot deadlock. The wait time applies to the whole acquisition. If a mutex cannot be acquired,

@@ -332,10 +332,10 @@ public final class LockOptions {
      * crashes, other clients wait for the lease time, as after the crash of a holder. That wait is
      * at most 5 s if the lock has not been used for a third of the lease time.
      *
-     * <p>This option applies to renewed leases of mutexes on a single Redis deployment. Other kinds
-     * of locks reject the option, except as a default of the client. Retention would not help
-     * there, because every reader would recall a write lock, and a leader does not release the
-     * term.
+     * <p>This option applies to renewed leases of mutexes and multi-locks on a single Redis
+     * deployment. Other kinds of locks reject the option, except as a default of the client.
+     * Retention would not help there, because every reader would recall a write lock, and a leader
+     * does not release the term.
      *
      * @param time how long the lock may be retained, counted from the request that acquired the
      *     lock; 0 to 24 h. With the default of 0, each release frees the lock

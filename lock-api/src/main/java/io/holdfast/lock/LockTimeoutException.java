@@ -8,6 +8,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Thrown when another client still held the lock at the end of the wait time. The message and the
  * fields name the holder.
+ *
+ * <p>The hold time, the number of waiters and a deadlock are reported by the holder's process. They
+ * are missing if that process does not reply within 80 ms, or if this client is overloaded.
  */
 public final class LockTimeoutException extends LockException {
 

@@ -81,7 +81,9 @@ public interface ReentrantDistributedLock extends Lock {
    *
    * <p>After a false result, the caller may skip {@link #unlock()}. Therefore, if a multi-lock has
    * lost a mutex, the other mutexes are no longer renewed. The other mutexes are released once each
-   * hold has either been unlocked or received a false result.
+   * hold has either been unlocked or received a false result. {@link #owner()} and {@code
+   * lease().isHeld()} release nothing, so do not use them to guard the {@code unlock()} of a
+   * multi-lock.
    */
   default boolean isHeldByCurrentThread() {
     return holdCount() > 0;

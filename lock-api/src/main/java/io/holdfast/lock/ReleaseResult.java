@@ -6,7 +6,9 @@ public enum ReleaseResult {
   RELEASED,
   /** The lease had already been released. */
   ALREADY_RELEASED,
-  /** The lease had expired before the release. No other client was affected. */
+  /**
+   * The key was deleted, or the lease had expired before the release. No other client was affected.
+   */
   EXPIRED,
   /** Another client holds the lock, and was not affected by the release. */
   NOT_OWNER,

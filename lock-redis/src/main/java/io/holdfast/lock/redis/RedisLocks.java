@@ -260,6 +260,10 @@ public final class RedisLocks {
      * sidecar that is still starting. Pauses of this process do not count towards this timeout or
      * the request timeout.
      *
+     * <p>With your own Lettuce client or Spring Data Redis, a host name lookup or a credentials
+     * provider may take as long as that client's {@code timeout}. If a cluster's host name has
+     * several addresses, the start tries each once, which takes a second for a silent one.
+     *
      * @param connectTimeout 10 ms to 10 min; default 10 s
      */
     public Builder connectTimeout(Duration connectTimeout) {
@@ -376,6 +380,10 @@ public final class RedisLocks {
 
     /**
      * Connects and returns the client. Later changes to this builder do not affect the client.
+     *
+     * <p>The call fails immediately if an IP address or {@code localhost} refuses the connection.
+     * With a host name, Sentinels or a slow server, it retries until the connect timeout, because a
+     * failover may be in progress.
      *
      * @throws IllegalStateException if the builder has neither or both of URI and client, several
      *     URIs without {@link #cluster()}, a timeout for replicas that is not below the request

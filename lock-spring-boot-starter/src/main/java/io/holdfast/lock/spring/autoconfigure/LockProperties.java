@@ -16,6 +16,16 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
 /**
  * The properties of an application's locks.
  *
+ * <p>The {@code enabled} properties accept every boolean that Spring Boot binds, such as {@code on}
+ * or {@code 0}. Any other value switches the feature off and logs an error, except that an invalid
+ * {@code annotation.enabled} fails the startup. Only {@code embedded=true}, spelled exactly so,
+ * takes precedence over the application's Redis. It fails the startup if Holdfast's own address is
+ * set too.
+ *
+ * <p>At startup, Holdfast warns about unknown properties or environment variables under {@code
+ * holdfast.lock}, and about properties that the Redis setup or the application's own beans do not
+ * use. It also warns about a duration below 1000 without a unit, which means milliseconds.
+ *
  * @param enabled Whether to create a lock client.
  * @param embedded Whether to run a lock server inside this process, for development. Needs
  *     io.holdfast:lock-test-server.

@@ -109,7 +109,7 @@ final class LockCode {
       try (Lease lease = gpus.permits(3).acquire()) { // three permits, or none
         train(model);
       }
-      gpus.changeCapacity(12); // permanently, for all clients
+      gpus.changeCapacity(12); // for all clients
     }
   }
 

@@ -58,6 +58,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 class ReportedFailuresIT extends ServerFixture {
 
   private static final Path PAGE = Path.of("..", "docs", "troubleshooting.md");
+  private static final Path FORMS = Path.of("..", "docs", "contributing", "messages.md");
 
   /** The reasons that the page omits because they name their remedy, in a table of its form. */
   private static final Path SELF_EXPLANATORY =
@@ -217,7 +218,7 @@ class ReportedFailuresIT extends ServerFixture {
       ReleaseResult result = release.trigger(this);
 
       assertListed(logged(log, warnings));
-      assertThat(PAGE)
+      assertThat(FORMS)
           .content()
           .contains(
               "| `%s` | %s"
@@ -288,7 +289,9 @@ class ReportedFailuresIT extends ServerFixture {
   }
 
   private static String documented() {
-    return contentOf(PAGE.toFile()) + contentOf(SELF_EXPLANATORY.toFile());
+    return contentOf(PAGE.toFile())
+        + contentOf(FORMS.toFile())
+        + contentOf(SELF_EXPLANATORY.toFile());
   }
 
   private void assertReported(int warnings, Failure failure) {
