@@ -55,14 +55,7 @@ class SamplesTest {
     for (Document document : pages()) {
       List<String> samples = new ArrayList<>(document.code("java"));
       if (document.toString().equals("README.md")) {
-        // ReadmeIT runs the classes, and with them the samples that are excerpts of a class.
-        List<String> classes =
-            samples.stream()
-                .filter(code -> code.contains("public class"))
-                .map(SamplesTest::withoutSpaces)
-                .toList();
-        samples.removeIf(
-            sample -> classes.stream().anyMatch(code -> code.contains(withoutSpaces(sample))));
+        samples.removeIf(code -> code.contains("public class")); // ReadmeIT runs them.
       }
       samples.removeAll(PROGRAMS);
       if (document.path().startsWith("docs/migration")) {

@@ -6,7 +6,6 @@ import io.holdfast.lock.spring.DistributedLock;
 import io.holdfast.lock.spring.LockKind;
 import io.holdfast.lock.spring.OnFailure;
 import java.util.List;
-import java.util.concurrent.locks.Lock;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.transaction.annotation.Transactional;
 import org.springframework.transaction.support.TransactionTemplate;
@@ -134,17 +133,6 @@ final class SpringCode {
     locks
         .lock("account:" + id)
         .withLease(lease -> transactionTemplate.executeWithoutResult(status -> accounts.close(id)));
-  }
-
-  static void transactionInsideALock(
-      LockClient locks, TransactionTemplate transactionTemplate, Accounts accounts, long id) {
-    Lock lock = locks.reentrantLock("account:" + id);
-    lock.lock();
-    try {
-      transactionTemplate.executeWithoutResult(status -> accounts.close(id));
-    } finally {
-      lock.unlock();
-    }
   }
 
   /** The annotations of docs/duplicates.md and docs/migration/own-lock.md. */

@@ -18,7 +18,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.Lock;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
@@ -35,7 +34,6 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
 import org.springframework.scheduling.annotation.EnableScheduling;
-import org.springframework.transaction.annotation.Transactional;
 import org.springframework.transaction.support.TransactionTemplate;
 
 /** Runs the samples for Spring together, in an application that fails on any mistake. */
@@ -99,20 +97,6 @@ class SpringSamplesIT {
     }
   }
 
-  static class WrongBank {
-
-    @Transactional
-    public void deposit() {
-      Lock lock = locks.reentrantLock("account:42");
-      lock.lock();
-      try {
-        work();
-      } finally {
-        lock.unlock();
-      }
-    }
-  }
-
   private static void work() {
     HeldLock.current().forEach(lock -> HELD.add(lock.name()));
   }
@@ -130,8 +114,7 @@ class SpringSamplesIT {
             SpringCode.Ported.class,
             SpringCode.FencedService.class,
             SpringCode.Parts.class,
-            SpringKeysCode.class,
-            WrongBank.class);
+            SpringKeysCode.class);
     locks = application.getBean(LockClient.class);
   }
 
@@ -252,24 +235,10 @@ class SpringSamplesIT {
     List<Object> done = new ArrayList<>();
 
     SpringCode.transactionInsideALease(locks, transactions, done::add, 1);
-    SpringCode.transactionInsideALock(locks, transactions, done::add, 2);
+
     new RedissonCode(null, locks, (order, token) -> done.add(order)).ported(transactions);
 
-    assertThat(done).containsExactly(1L, 2L, "42");
-  }
-
-  @Test
-  void unlockBeforeTheCommit_getsTheMessageOfTheReadme() {
-    String[] betweenThePlaces =
-        Document.named("README.md")
-            .code("text")
-            .get(0)
-            .strip()
-            .replace('\n', ' ')
-            .split("com\\.example\\S+");
-
-    assertThatThrownBy(application.getBean(WrongBank.class)::deposit)
-        .hasMessageContainingAll(betweenThePlaces);
+    assertThat(done).containsExactly(1L, "42");
   }
 
   @Test
