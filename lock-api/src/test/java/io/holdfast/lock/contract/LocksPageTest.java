@@ -262,7 +262,8 @@ class LocksPageTest {
 
   @Test
   void election() {
-    LeaderElection election = locks.election("scheduler");
+    LeaderElection election =
+        locks.election("scheduler", LockOptions.builder().group("election").build());
 
     Candidacy candidacy = election.campaign(term -> scheduler.start(term));
     Optional<Leader> leader = election.leader();

@@ -19,9 +19,7 @@ import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.context.ConfigurableApplicationContext;
 
-/**
- * Runs the fallback of docs/recipes.md, and the cleanup between tests of docs/reference/spring.md.
- */
+/** Runs the fallback of docs/recipes.md, and the cleanup between tests of docs/spring.md. */
 @Timeout(value = 10, unit = MINUTES) // Applications start, perhaps on a busy machine.
 class FrequentCasesIT {
 

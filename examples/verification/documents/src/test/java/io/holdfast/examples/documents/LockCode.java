@@ -131,7 +131,8 @@ final class LockCode {
   }
 
   static void election(LockClient locks, Scheduler scheduler, Dashboard dashboard) {
-    LeaderElection election = locks.election("scheduler");
+    LeaderElection election =
+        locks.election("scheduler", LockOptions.builder().group("election").build());
 
     Candidacy candidacy = election.campaign(term -> scheduler.start(term)); // until it resigns
     Optional<Leader> leader = election.leader(); // owner name and fencing token

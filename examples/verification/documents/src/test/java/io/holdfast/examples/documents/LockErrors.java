@@ -1,5 +1,7 @@
 package io.holdfast.examples.documents;
 
+import io.holdfast.lock.LeaseLostException;
+import io.holdfast.lock.LockException;
 import io.holdfast.lock.LockTimeoutException;
 import io.holdfast.lock.LockUnavailableException;
 import org.springframework.http.HttpStatus;
@@ -17,8 +19,8 @@ class LockErrors {
         HttpStatus.CONFLICT, "Another request is working on it.");
   }
 
-  @ExceptionHandler
-  ProblemDetail unavailable(LockUnavailableException e) {
+  @ExceptionHandler({LockUnavailableException.class, LeaseLostException.class})
+  ProblemDetail unavailable(LockException e) {
     return ProblemDetail.forStatus(HttpStatus.SERVICE_UNAVAILABLE);
   }
 }

@@ -29,6 +29,10 @@ class SamplesTest {
       Repository.ROOT.resolve(
           "lock-spring-boot-starter/application-tests/libraries/src/test/java/io/holdfast/lock/spring/libraries");
 
+  /** The test slices of docs/spring.md. */
+  private static final Path SLICES =
+      Repository.ROOT.resolve("lock-spring-boot-starter/application-tests/jpa/src/test");
+
   /** A project that .ci/run --all builds and tests with Maven and with Gradle. */
   private static final Path SERVICE = Repository.ROOT.resolve("examples/small-service");
 
@@ -49,6 +53,7 @@ class SamplesTest {
         withoutSpaces(
             Repository.text(MODULE, ".java")
                 + Repository.read(RECIPES)
+                + Repository.text(SLICES, ".java")
                 + Repository.text(FRAMEWORKS, ".java")
                 + Repository.text(DUPLICATES, ".java"));
     List<String> missing = new ArrayList<>();

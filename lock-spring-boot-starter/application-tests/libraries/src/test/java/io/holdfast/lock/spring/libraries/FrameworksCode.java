@@ -62,6 +62,16 @@ final class FrameworksCode {
     }
   }
 
+  static ItemWriter<Payment> skippingEmptyChunks(PaymentWriter lockedWriter) {
+    ItemWriter<Payment> writer =
+        chunk -> {
+          if (!chunk.isEmpty()) {
+            lockedWriter.write(chunk);
+          }
+        };
+    return writer;
+  }
+
   static TransactionAttribute readCommitted() {
     var attribute = new DefaultTransactionAttribute();
     attribute.setIsolationLevel(TransactionDefinition.ISOLATION_READ_COMMITTED);

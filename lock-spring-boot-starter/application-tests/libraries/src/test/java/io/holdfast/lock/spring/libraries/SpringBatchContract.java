@@ -1,6 +1,7 @@
 package io.holdfast.lock.spring.libraries;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.holdfast.lock.spring.DistributedLock;
 import io.holdfast.lock.spring.core.LockFixture;
@@ -137,6 +138,26 @@ abstract class SpringBatchContract extends LockFixture {
   }
 
   @Test
+  void emptyChunk_failsTheJobUnlessTheWriterSkipsIt() {
+    addPayments(1);
+    application.run(
+        context -> {
+          PaymentWriter locked = context.getBean(PaymentWriter.class);
+
+          assertThatThrownBy(
+                  () ->
+                      run(
+                          steps ->
+                              payments(steps, context)
+                                  .processor(payment -> null)
+                                  .writer(locked)
+                                  .build()))
+              .hasMessageContaining("Unable to process chunk");
+          run(steps -> payments(steps, context).processor(payment -> null).build());
+        });
+  }
+
+  @Test
   void lockedProcessor_ofAMultiThreadedStep_releasesBeforeTheWriter() {
     addPayments(1);
     List<Boolean> isFree = new ArrayList<>();
@@ -185,7 +206,7 @@ abstract class SpringBatchContract extends LockFixture {
         .<Payment, Payment>chunk(CHUNK_SIZE)
         .transactionManager(transactions)
         .reader(pagingReader())
-        .writer(context.getBean(PaymentWriter.class));
+        .writer(FrameworksCode.skippingEmptyChunks(context.getBean(PaymentWriter.class)));
   }
 
   private ItemReader<Payment> pagingReader() {

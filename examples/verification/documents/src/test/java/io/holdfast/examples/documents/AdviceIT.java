@@ -1,0 +1,182 @@
+package io.holdfast.examples.documents;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.holdfast.lock.LeaderElection.Candidacy;
+import io.holdfast.lock.Lease;
+import io.holdfast.lock.LeaseLostException;
+import io.holdfast.lock.LockClient;
+import io.holdfast.lock.LockOptions;
+import io.holdfast.lock.LockUnavailableException;
+import io.holdfast.lock.LossReason;
+import io.holdfast.lock.spring.DistributedLock;
+import io.holdfast.lock.spring.HeldLock;
+import io.holdfast.lock.spring.autoconfigure.LockAnnotationAutoConfiguration;
+import io.holdfast.lock.spring.autoconfigure.LockAutoConfiguration;
+import io.holdfast.server.embedded.InMemoryRedis;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.context.annotation.Bean;
+import org.springframework.web.method.annotation.ExceptionHandlerMethodResolver;
+
+/** Runs the manual's advice about keys, leaders and options, each with the trap that it avoids. */
+@Tag("ci")
+class AdviceIT {
+
+  private static final Duration BUSY = Duration.ofMinutes(1);
+
+  record AccountId(long value) {}
+
+  /** Each method returns the name of its lock. */
+  static class Keys {
+
+    @DistributedLock(name = "account", key = "#{#key}")
+    public String asGiven(Object key) {
+      return HeldLock.current().get(0).name();
+    }
+
+    @DistributedLock(name = "account", key = "#{#id.value}")
+    public String byValue(AccountId id) {
+      return HeldLock.current().get(0).name();
+    }
+
+    @DistributedLock(name = "account", key = "#{#email.toLowerCase()}")
+    public String inLowerCase(String email) {
+      return HeldLock.current().get(0).name();
+    }
+  }
+
+  static class Poller {
+    final CompletableFuture<Void> started = new CompletableFuture<>();
+    final CompletableFuture<Void> stopped = new CompletableFuture<>();
+
+    void pollUntilInterrupted() {
+      started.complete(null);
+      try {
+        new CountDownLatch(1).await();
+      } catch (InterruptedException e) {
+        stopped.complete(null);
+      }
+    }
+  }
+
+  static class Leadership {
+    @Bean
+    Candidacy polling(LockClient locks, ExecutorService executor, Poller poller) {
+      return locks
+          .election("poller", LockOptions.builder().group("election").build())
+          .campaign(
+              term -> {
+                Future<?> work = executor.submit(poller::pollUntilInterrupted);
+                term.ended().thenRun(() -> work.cancel(true));
+              });
+    }
+  }
+
+  private final InMemoryRedis redis = InMemoryRedis.start();
+  private final ExecutorService executor = Executors.newCachedThreadPool();
+  private final ApplicationContextRunner application =
+      new ApplicationContextRunner()
+          .withConfiguration(
+              AutoConfigurations.of(
+                  LockAutoConfiguration.class, LockAnnotationAutoConfiguration.class))
+          .withPropertyValues(
+              "holdfast.lock.redis.uri=" + redis.uri(),
+              "holdfast.lock.mistakes=fail",
+              "holdfast.lock.redis.request-timeout=10s",
+              "holdfast.lock.redis.connect-timeout=1m");
+
+  @AfterEach
+  void stop() {
+    executor.shutdownNow();
+    redis.close();
+  }
+
+  @Test
+  void twoSpellings_shareALockOnlyInOneForm() {
+    application
+        .withBean(Keys.class)
+        .run(
+            context -> {
+              Keys keys = context.getBean(Keys.class);
+
+              assertThat(keys.asGiven(42L))
+                  .isNotEqualTo(keys.asGiven(new AccountId(42)))
+                  .isEqualTo(keys.byValue(new AccountId(42)));
+              assertThat(keys.asGiven("ann@example.com"))
+                  .isNotEqualTo(keys.asGiven("Ann@example.com"))
+                  .isEqualTo(keys.inLowerCase("Ann@example.com"));
+            });
+  }
+
+  @Test
+  void shutdown_stopsTheLeadersWorkButDoesNotCallOnLost() {
+    Poller poller = new Poller();
+    CompletableFuture<LeaseLostException> lost = new CompletableFuture<>();
+
+    application
+        .withBean(Poller.class, () -> poller)
+        // Spring must not be the one that interrupts the work.
+        .withInitializer(context -> context.getBeanFactory().registerSingleton("pool", executor))
+        .withUserConfiguration(Leadership.class)
+        .run(
+            context -> {
+              poller.started.join();
+              context.getBean(Candidacy.class).term().orElseThrow().onLost(lost::complete);
+            });
+
+    assertThat(poller.stopped).succeedsWithin(BUSY);
+    assertThat(lost).isNotDone();
+  }
+
+  @Test
+  void defaultMaxHold_endsATermButNoLeaseWithItsOwnOptions() {
+    application
+        .withPropertyValues("holdfast.lock.max-hold=1s")
+        .run(
+            context -> {
+              LockClient locks = context.getBean(LockClient.class);
+              CompletableFuture<LeaseLostException> lost = new CompletableFuture<>();
+              try (Lease own =
+                  locks.lock("own", LockOptions.builder().waitTime(BUSY).build()).acquire()) {
+                locks.election("leader").campaign(term -> term.onLost(lost::complete));
+
+                assertThat(lost.join().reason()).isEqualTo(LossReason.MAX_HOLD_REACHED);
+                assertThat(own.isHeld()).isTrue();
+              }
+            });
+  }
+
+  @Test
+  void changedCapacity_holdsUntilRedisLosesItsData() {
+    application.run(
+        context -> {
+          LockClient locks = context.getBean(LockClient.class);
+          var empty = redis.snapshot();
+          locks.semaphore("gpus", 8).changeCapacity(12);
+          assertThat(locks.semaphore("gpus", 2).capacity()).isEqualTo(12);
+
+          redis.restore(empty);
+
+          assertThat(locks.semaphore("gpus", 2).capacity()).isEqualTo(2);
+        });
+  }
+
+  @Test
+  void handlerOfTheGuide_coversALostLease() {
+    var handlers = new ExceptionHandlerMethodResolver(LockErrors.class);
+
+    assertThat(handlers.resolveMethodByExceptionType(LeaseLostException.class))
+        .isNotNull()
+        .isEqualTo(handlers.resolveMethodByExceptionType(LockUnavailableException.class));
+  }
+}
