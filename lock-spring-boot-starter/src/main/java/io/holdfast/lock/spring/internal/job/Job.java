@@ -35,7 +35,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -66,10 +68,26 @@ final class Job {
   /**
    * The last success, as of the last reply.
    *
-   * @param ageMillis its age at that time, or {@link JobRecord#NONE}
+   * @param endMillis when it ended by Redis's clock, or {@link JobRecord#NONE}
+   * @param ageMillis its age at the last reply, or {@link JobRecord#NONE}
    * @param atNanos when the reply arrived
    */
-  record LastSuccess(long ageMillis, long atNanos) {}
+  record LastSuccess(long endMillis, long ageMillis, long atNanos) {
+
+    /**
+     * Returns this success, or a more recent one that Redis has lost. An earlier end alone does not
+     * show such a loss, because Redis's clock may have been set back.
+     */
+    LastSuccess orMoreRecent(@Nullable LastSuccess known) {
+      if (known == null || endMillis >= known.endMillis) {
+        return this;
+      }
+      long knownAge = known.ageMillis + TimeUnit.NANOSECONDS.toMillis(atNanos - known.atNanos);
+      return endMillis == JobRecord.NONE || knownAge < ageMillis
+          ? new LastSuccess(known.endMillis, knownAge, atNanos)
+          : this;
+    }
+  }
 
   /**
    * The result of a call.
@@ -98,7 +116,7 @@ final class Job {
   private volatile @Nullable Object bean;
   private volatile boolean hasFailed;
   private volatile @Nullable Skip lastSkip;
-  private volatile @Nullable LastSuccess lastSuccess;
+  private final AtomicReference<@Nullable LastSuccess> lastSuccess = new AtomicReference<>();
 
   /**
    * Creates the job of a method.
@@ -511,7 +529,7 @@ final class Job {
 
   /** Returns the last success on any instance; null until Redis has replied once. */
   @Nullable LastSuccess lastSuccess() {
-    return lastSuccess;
+    return lastSuccess.get();
   }
 
   // ---- requests
@@ -540,7 +558,7 @@ final class Job {
               long success = JobRecord.parse(reply.record()).lastSuccess();
               long age =
                   success == JobRecord.NONE ? success : Math.max(0, reply.serverMillis() - success);
-              lastSuccess = new LastSuccess(age, System.nanoTime());
+              lastSuccess.updateAndGet(new LastSuccess(success, age, nanoTime())::orMoreRecent);
               return reply;
             });
   }

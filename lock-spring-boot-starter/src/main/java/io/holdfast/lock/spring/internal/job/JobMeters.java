@@ -18,11 +18,12 @@ final class JobMeters {
   private static final long REFRESH_NANOS = TimeUnit.SECONDS.toNanos(5);
 
   private final Job job;
-  private final long createdNanos = System.nanoTime();
+  private final long createdNanos;
   private final AtomicBoolean isRefreshing = new AtomicBoolean();
 
   private JobMeters(Job job) {
     this.job = job;
+    this.createdNanos = job.nanoTime();
   }
 
   /** Registers the meters of a job, if the application has a registry. */
@@ -56,11 +57,11 @@ final class JobMeters {
 
   /**
    * Returns the age as of the last reply, and requests a newer one without waiting for it. Counts
-   * from the start of this instance if the job has never succeeded, so that an alert still fires.
+   * from the start of this instance if it knows of no success, so that an alert still fires.
    */
   private double successAgeMillis() {
     Job.LastSuccess known = job.lastSuccess();
-    long now = System.nanoTime();
+    long now = job.nanoTime();
     if ((known == null || now - known.atNanos() > REFRESH_NANOS)
         && isRefreshing.compareAndSet(false, true)) {
       job.report().thenRun(() -> isRefreshing.set(false));

@@ -9,11 +9,18 @@ import io.holdfast.lock.spring.internal.job.JobReport.Result;
 import io.holdfast.lock.spring.internal.job.JobReport.Skip;
 import io.holdfast.lock.spring.internal.job.JobSchedule.Interval;
 import io.holdfast.lock.spring.internal.method.LockOperation;
+import io.micrometer.core.instrument.TimeGauge;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.beans.factory.support.StaticListableBeanFactory;
 import org.springframework.boot.test.system.CapturedOutput;
 
 /** How a run starts and ends, and what operators learn of it. */
@@ -247,6 +254,37 @@ class JobTest extends JobFixture {
 
     assertThat(instance.report().lastSuccess()).isEqualTo(BEGIN);
     assertThat(instance.job.lastSuccess().ageMillis()).isEqualTo(5 * SECOND);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void successAge_afterRedisHasLostTheSuccess_stillCountsFromIt(boolean isEmpty) {
+    Instance instance = start(RATE);
+    TimeGauge age = successAge(instance);
+    advanceTo(SECOND);
+    String ofALateReplica = stored;
+    advanceTo(MINUTE + 8 * SECOND);
+
+    stored = isEmpty ? "" : ofALateReplica;
+    instance.report();
+
+    assertThat(age.value(TimeUnit.SECONDS)).isEqualTo(8);
+  }
+
+  @Test
+  void successAge_afterRedissClockWasSetBack_countsFromTheNextSuccess() {
+    stored = "success\t" + BEGIN.plusSeconds(3_600).toEpochMilli();
+    TimeGauge age = successAge(start(CRON));
+
+    advanceTo(MINUTE + 8 * SECOND);
+
+    assertThat(age.value(TimeUnit.SECONDS)).isEqualTo(8);
+  }
+
+  private static TimeGauge successAge(Instance instance) {
+    SimpleMeterRegistry meters = new SimpleMeterRegistry();
+    JobMeters.register(instance.job, new StaticListableBeanFactory(Map.of("meters", meters)));
+    return meters.get("holdfast.job.success.age").timeGauge();
   }
 
   @Test
