@@ -20,8 +20,9 @@ import org.springframework.core.annotation.AliasFor;
  * <p>Spring calls the method on every instance. The call is skipped unless a record in Redis says
  * that a run is due. With {@code cron}, each scheduled time runs at most once. With {@code
  * fixedRate} and {@code fixedDelay}, the period counts from the last run of any instance, and an
- * instance whose schedule fires too early tries again when the run is due. Missed runs are skipped,
- * and a run that was interrupted by a crash is not repeated.
+ * instance whose schedule fires too early tries again when the run is due. Missed runs are skipped
+ * unless {@link #catchUp()} is set, and a run that was interrupted by a crash is repeated only with
+ * {@link #repeatIfCutOff()}.
  *
  * <p>A run holds the job's lock as a method with {@link DistributedLock} does, so runs do not
  * overlap. A direct call waits for that lock, runs, and does not count as a run of the schedule. If
@@ -29,9 +30,10 @@ import org.springframework.core.annotation.AliasFor;
  * wait time, the call is skipped instead of failing.
  *
  * <p>If Redis is unavailable when a run is due, the instance retries. A {@code cron} job retries
- * for half a period, but for at least a second and at most a minute. Other jobs retry until the run
- * starts. If Redis loses the record, one run may be repeated. The application fails to start if the
- * locks are on a quorum, or if the method has no {@code @Scheduled}. See docs/jobs.md.
+ * for half a period, but for at least a second and at most a minute, or for its {@code catchUp}
+ * time. Other jobs retry until the run starts. If Redis loses the record, one run may be repeated.
+ * The application fails to start if the locks are on a quorum, or if the method has no
+ * {@code @Scheduled}. See docs/jobs.md.
  *
  * <h2>When a run starts</h2>
  *
@@ -107,6 +109,44 @@ public @interface DistributedJob {
    */
   @AliasFor(annotation = DistributedLock.class, attribute = "name")
   String name() default "";
+
+  /**
+   * How long after its scheduled time a missed run of a {@code cron} job may still start, by
+   * Redis's clock. A duration with a unit, such as {@code 6h}, which may contain placeholders. By
+   * default, missed runs are skipped.
+   *
+   * <p>A run is missed if all instances were down, Redis was unavailable, or other code held the
+   * lock. One instance then starts it on the job's scheduler, and logs the scheduled time and the
+   * reason. A late run starts only when the application is ready, which is after Spring Boot's
+   * runners have returned. Several missed times cause one run, for the latest time. If the job has
+   * several cron expressions, that is the latest time of one of them.
+   *
+   * <p>A time that passes during the previous run is skipped. It counts as missed if that run never
+   * records its end, because nobody knows when the run stopped. The limit does not apply to
+   * Spring's own call, which is late if the scheduler is busy or the instance's clock is late.
+   *
+   * <p>A starting instance makes up nothing unless Redis has a run of the same expression in the
+   * same time zone. It also makes up nothing if a wrapper hides the {@code toString()} of the job's
+   * task. The attribute has no effect on a job's other schedules with a fixed rate or delay.
+   */
+  String catchUp() default "";
+
+  /**
+   * Whether a run is repeated, at most once, if its instance dies or a shutdown interrupts it.
+   * Requires {@link #catchUp()}, which also limits when the repetition may start. Another instance,
+   * or the restarted one, repeats the run within a minute after the lock has become free, unless a
+   * later run of the job takes its place. Both instances must have this attribute.
+   *
+   * <p><b>Use it only for idempotent jobs.</b> A run that loses its lease in a pause, an outage or
+   * a forced release looks like a crash, so the repetition can overlap with it. A finished run that
+   * cannot record its end also looks like a crash.
+   *
+   * <p>During a shutdown, a run counts as cut off if it is cancelled, throws any exception, or
+   * returns with the thread's interrupt status set. A method that catches {@link
+   * InterruptedException} must therefore throw, or restore that status. A run that throws at any
+   * other time, or reaches {@link #maxHold()}, is not repeated.
+   */
+  boolean repeatIfCutOff() default false;
 
   /** See {@link DistributedLock#client()}. */
   @AliasFor(annotation = DistributedLock.class)

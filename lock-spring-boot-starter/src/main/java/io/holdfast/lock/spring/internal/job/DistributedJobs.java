@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
@@ -30,6 +31,9 @@ import org.slf4j.LoggerFactory;
 import org.springframework.aop.scope.ScopedProxyUtils;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.config.EmbeddedValueResolver;
+import org.springframework.boot.ApplicationArguments;
+import org.springframework.boot.availability.AvailabilityChangeEvent;
+import org.springframework.boot.availability.ReadinessState;
 import org.springframework.context.ApplicationListener;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.event.ApplicationContextEvent;
@@ -63,6 +67,8 @@ public final class DistributedJobs
   private final List<ScheduledTaskRegistrar> registrars = new CopyOnWriteArrayList<>();
 
   private final List<JobScheduler> schedulers = new CopyOnWriteArrayList<>();
+
+  private final CompletableFuture<@Nullable Void> ready = new CompletableFuture<>();
 
   /**
    * Creates the jobs of an application, which has none until they are {@linkplain #declare
@@ -123,14 +129,15 @@ public final class DistributedJobs
       LockInterceptor interceptor) {
     requireSingleRedis(operation);
     List<JobSchedule> schedules = distinctSchedulesOf(operation.method());
+    CatchUp catchUp = catchUpOf(operation.method());
     String name = Job.nameOf(operation);
     requireUniqueName(name, operation.method(), beanName);
     AtomicBoolean isRedisAway =
         isRedisAwayByClient.computeIfAbsent(operation.client(), client -> new AtomicBoolean());
-    Job created = new Job(operation, interceptor.locker(), isRedisAway, System::nanoTime);
+    Job created = new Job(operation, interceptor.locker(), isRedisAway, System::nanoTime, ready);
     Job known = jobs.putIfAbsent(name, created);
     Job job = known == null ? created : known;
-    job.update(operation, schedules, bean);
+    job.update(operation, schedules, catchUp, bean);
     interceptor.addJob(operation.method(), job.calls());
     registrars.forEach(this::wrapScheduler);
     if (known == null && !JobSchedule.isEnabledIn(beans)) {
@@ -175,6 +182,20 @@ public final class DistributedJobs
           "Use one with a shorter period, or cron");
     }
     return schedules;
+  }
+
+  private CatchUp catchUpOf(LockedMethod method) {
+    EmbeddedValueResolver values = new EmbeddedValueResolver(beans);
+    CatchUp catchUp = CatchUp.declaredBy(method, values);
+    if (catchUp.isOn()
+        && JobSchedule.isEnabledIn(beans)
+        && method.schedules().stream()
+            .allMatch(each -> JobSchedule.resolve(each.cron(), values).isEmpty())) {
+      throw method.invalid(
+          "it sets catchUp, but has no cron schedule",
+          "Remove catchUp, because an overdue fixedRate or fixedDelay job runs anyway");
+    }
+    return catchUp;
   }
 
   /** Two methods or beans with one name would suppress each other's runs. */
@@ -239,9 +260,8 @@ public final class DistributedJobs
   @Override
   public void onApplicationEvent(ApplicationContextEvent event) {
     if (!(event.getApplicationContext() instanceof ConfigurableApplicationContext context)
-        || !context.isActive()
-        || !beans.equals(context.getBeanFactory())) {
-      return; // An event of a child context.
+        || !isOwnContext(context)) {
+      return;
     }
     if (event instanceof ContextClosedEvent) {
       schedulers.forEach(JobScheduler::close);
@@ -249,7 +269,29 @@ public final class DistributedJobs
       jobs.values().stream()
           .filter(job -> job.isEnabled() && job.bean() != null)
           .forEach(this::checkScheduled);
+      // Only a SpringApplication has this bean. It becomes ready after its runners.
+      if (beans.getBeanNamesForType(ApplicationArguments.class, false, false).length == 0) {
+        ready.complete(null);
+      } else {
+        context.addApplicationListener(new ReadinessListener());
+      }
     }
+  }
+
+  private final class ReadinessListener implements ApplicationListener<AvailabilityChangeEvent<?>> {
+    @Override
+    public void onApplicationEvent(AvailabilityChangeEvent<?> event) {
+      if (event.getState() == ReadinessState.ACCEPTING_TRAFFIC && isOwnContext(event.getSource())) {
+        ready.complete(null);
+      }
+    }
+  }
+
+  /** A context also receives the events of its children. */
+  private boolean isOwnContext(Object source) {
+    return source instanceof ConfigurableApplicationContext context
+        && context.isActive()
+        && beans.equals(context.getBeanFactory());
   }
 
   /**

@@ -5,6 +5,7 @@ import io.holdfast.lock.LeaseLostException;
 import io.holdfast.lock.LockException;
 import io.holdfast.lock.LockTimeoutException;
 import io.holdfast.lock.LockUnavailableException;
+import io.holdfast.lock.LossReason;
 import io.holdfast.lock.engine.lease.GrantedLease;
 import io.holdfast.lock.engine.locks.JobRecords;
 import io.holdfast.lock.engine.runtime.Engine;
@@ -94,12 +95,13 @@ final class Job {
    *
    * @param lease records the end of the run when it is closed; null if the call is skipped
    * @param followUp the call that the timer must add
-   * @param isNotDue whether the run of this period has taken place
+   * @param decision why the call is skipped, if the record has decided that
    */
-  record Attempt(@Nullable CallLease lease, @Nullable FollowUp followUp, boolean isNotDue) {
+  record Attempt(
+      @Nullable CallLease lease, @Nullable FollowUp followUp, @Nullable Decision decision) {
 
     Attempt(@Nullable CallLease lease, @Nullable FollowUp followUp) {
-      this(lease, followUp, /* isNotDue= */ false);
+      this(lease, followUp, /* decision= */ null);
     }
   }
 
@@ -107,12 +109,14 @@ final class Job {
   private final CallLocker locker;
   private final AtomicBoolean isRedisAway;
   private final LongSupplier nanoTime;
+  private final CompletionStage<?> ready;
   private final JobCalls calls;
   private final JobWarnings warnings;
 
   private final Map<Enum<?>, Long> counts = new ConcurrentHashMap<>();
   private volatile LockOperation declared;
   private volatile List<String> schedules = List.of();
+  private volatile CatchUp catchUp = CatchUp.OFF;
   private volatile @Nullable Object bean;
   private volatile boolean hasFailed;
   private volatile @Nullable Skip lastSkip;
@@ -124,13 +128,20 @@ final class Job {
    * @param declared the lock of a direct call
    * @param isRedisAway shared by the jobs of one client
    * @param nanoTime the monotonic clock that limits retries
+   * @param ready completes when the application is ready
    */
-  Job(LockOperation declared, CallLocker locker, AtomicBoolean isRedisAway, LongSupplier nanoTime) {
+  Job(
+      LockOperation declared,
+      CallLocker locker,
+      AtomicBoolean isRedisAway,
+      LongSupplier nanoTime,
+      CompletionStage<?> ready) {
     this.name = nameOf(declared);
     this.declared = declared;
     this.locker = locker;
     this.isRedisAway = isRedisAway;
     this.nanoTime = nanoTime;
+    this.ready = ready;
     this.calls = new JobCalls(this);
     this.warnings = new JobWarnings(name);
   }
@@ -147,10 +158,15 @@ final class Job {
    * @param enabled the method's enabled schedules
    * @param created the bean; null if it may not exist yet
    */
-  void update(LockOperation operation, List<JobSchedule> enabled, @Nullable Object created) {
+  void update(
+      LockOperation operation,
+      List<JobSchedule> enabled,
+      CatchUp lateRuns,
+      @Nullable Object created) {
     if (created != null || bean == null) {
       declared = operation;
       schedules = enabled.stream().map(Object::toString).toList();
+      catchUp = lateRuns;
       bean = created;
     }
   }
@@ -178,6 +194,15 @@ final class Job {
   /** Returns the latest instance of its bean; null if there has been none. */
   @Nullable Object bean() {
     return bean;
+  }
+
+  CatchUp catchUp() {
+    return catchUp;
+  }
+
+  /** Runs the action when the application is ready, or immediately if it already is. */
+  void whenReady(Runnable action) {
+    ready.thenRun(action);
   }
 
   JobCalls calls() {
@@ -230,7 +255,9 @@ final class Job {
     JobReply first = join(send(records, null));
     JobRecord stored = JobRecord.parse(first.record());
     long now = now(tick, first);
-    warnIfOverdue(tick, stored, first.locked(), now);
+    if (tick.late() == null) {
+      warnIfOverdue(tick, stored, first.locked(), now);
+    }
     long waitMillis = stored.waitMillis(tick, now);
     if (waitMillis > 0) {
       return new Attempt(null, new FollowUp(waitMillis, 0, /* isSameCall= */ true));
@@ -251,6 +278,16 @@ final class Job {
     if (attempt.lease() != null) {
       lastSkip = null;
       lease.beginJobRun(failure -> end(records, tick, lease, failure, onFailure));
+      if (tick.catchUp().isOn()) {
+        endAtMaxHold(records, tick, lease.leases().get(0).lease());
+      }
+      if (tick.late() != null) {
+        LOG.warn(
+            "Job '{}' starts its run for {} late, because {}",
+            name,
+            Instant.ofEpochMilli(tick.scheduledMillis()),
+            tick.late().reason);
+      }
     }
     return attempt;
   }
@@ -306,10 +343,12 @@ final class Job {
   }
 
   private Attempt skip(JobTick tick, JobReply reply, Decision decision) {
-    Skip reason = decision == Decision.NOT_DUE ? Skip.NOT_DUE : Skip.STILL_RUNNING;
-    skipped(reason);
-    LOG.debug("Skipped job '{}' ({}): {}", name, tick.schedule(), reason);
-    return new Attempt(null, followUp(tick, reply, decision), reason == Skip.NOT_DUE);
+    if (decision != Decision.TOO_LATE) { // The timer reports what has delayed the call.
+      Skip reason = decision == Decision.NOT_DUE ? Skip.NOT_DUE : Skip.STILL_RUNNING;
+      skipped(reason);
+      LOG.debug("Skipped job '{}' ({}): {}", name, tick.schedule(), reason);
+    }
+    return new Attempt(null, followUp(tick, reply, decision), decision);
   }
 
   /** Returns whether the call is due, but would find the lock held. */
@@ -324,7 +363,7 @@ final class Job {
   }
 
   /** Reports a call that could not start. Throws the failure if Redis was unavailable. */
-  void giveUp(LockException failure, JobTick tick) {
+  void giveUp(LockException failure, JobTick tick, Duration retriedFor) {
     if (locker.isStopping()) {
       return;
     }
@@ -336,7 +375,7 @@ final class Job {
     LOG.warn(
         "Job '{}' is due, but its lock has been held for {}. {}. {}",
         name,
-        tick.retryTime(),
+        retriedFor,
         tick.schedule() instanceof Cron ? "This run is skipped" : "It runs when the lock is free",
         failure.getMessage());
   }
@@ -374,6 +413,10 @@ final class Job {
     JobRecord stored = JobRecord.parse(reply.record());
     long due = stored.nextDue(first.schedule(), siblings(first));
     long now = now(first, reply);
+    long missed = stored.missedTime(first, now);
+    if (due <= first.scheduledMillis() && first.catchUp().allows(missed, now)) {
+      return missed + first.catchUp().windowMillis() + 1 - now;
+    }
     long againMillis =
         stored.working(reply.locked()) == null ? warnings.checkAtStart(first, due, now) : 0;
     warnIfOverdue(first, stored, reply.locked(), now);
@@ -419,6 +462,16 @@ final class Job {
     return failure instanceof CancellationException ? Result.CUT_OFF : Result.FAILED;
   }
 
+  /** Records the end of a run that hangs, which other instances would take for a crash. */
+  private void endAtMaxHold(JobRecords records, JobTick tick, Lease lease) {
+    lease.onLost(
+        loss -> {
+          if (loss.reason() == LossReason.MAX_HOLD_REACHED) {
+            recordEnd(records, tick, Result.LEASE_LOST, "", /* isByShutdown= */ false);
+          }
+        });
+  }
+
   /** Records the end of a run. The stage never fails, because the run's result must stand. */
   private CompletionStage<?> end(
       JobRecords records,
@@ -426,7 +479,12 @@ final class Job {
       CallLease call,
       @Nullable Throwable failure,
       Runnable onFailure) {
-    Result result = resultOf(call, failure);
+    // Any exception counts, because a shutdown also closes the resources that the method uses.
+    boolean isByShutdown =
+        tick.catchUp().isOn()
+            && locker.isStopping()
+            && (failure != null || Thread.currentThread().isInterrupted());
+    Result result = isByShutdown ? Result.CUT_OFF : resultOf(call, failure);
     hasFailed = result != Result.SUCCEEDED;
     if (result != Result.SUCCEEDED) {
       onFailure.run();
@@ -434,7 +492,7 @@ final class Job {
     counts.merge(result, 1L, Long::sum);
     String exception = failure == null ? "" : Engine.unwrap(failure).getClass().getName();
     return retried(
-            () -> recordEnd(records, tick, result, exception),
+            () -> recordEnd(records, tick, result, exception, isByShutdown),
             call.leases().get(0).lease(),
             nanoTime() + tick.retryTime().toNanos())
         .exceptionally(
@@ -450,12 +508,13 @@ final class Job {
   }
 
   private CompletionStage<JobReply> recordEnd(
-      JobRecords records, JobTick tick, Result result, String exception) {
+      JobRecords records, JobTick tick, Result result, String exception, boolean isByShutdown) {
     return send(records, null)
         .thenCompose(
             reply -> {
               JobRecord before = JobRecord.parse(reply.record());
-              JobRecord after = before.ended(tick, result, exception, reply.serverMillis());
+              JobRecord after =
+                  before.ended(tick, result, exception, isByShutdown, reply.serverMillis());
               return after.equals(before)
                   ? CompletableFuture.completedStage(reply)
                   : send(records, new JobUpdate(reply.record(), after.format(), tick.keptFor()));

@@ -3,6 +3,7 @@ package io.holdfast.lock.spring.internal.job;
 import io.holdfast.lock.spring.internal.job.JobReport.Result;
 import io.holdfast.lock.spring.internal.job.JobSchedule.Cron;
 import io.holdfast.lock.spring.internal.job.JobSchedule.Interval;
+import io.holdfast.lock.spring.internal.job.JobTick.Late;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -33,6 +34,11 @@ import org.jspecify.annotations.Nullable;
  * than the others, so that a healthy instance takes over. For a cron time, that delay must have
  * passed by both clocks: its own may be ahead of those of the others, and so may Redis's.
  *
+ * <p><b>Late runs.</b> With {@link CatchUp}, the latest time of a cron schedule is <i>missed</i> if
+ * it follows all covered times. A run is <i>cut off</i> if it is marked as repeatable, but no
+ * longer works. Any end but that by a shutdown removes the mark, and a repetition has none. Clients
+ * that do not know the mark never set it, and drop it when they write, so they cause no repetition.
+ *
  * @param runs the last run of each schedule, the latest first
  * @param covered the scheduled times of cron schedules that must not run any more
  * @param lastSuccess when the last successful run ended, or {@link #NONE}
@@ -61,13 +67,17 @@ record JobRecord(List<Run> runs, List<Span> covered, long lastSuccess) {
 
   private static final long MAX_POLL_MILLIS = 60_000;
 
+  private static final String REPEATABLE = "repeatable";
+
   /** Whether a call runs. */
   enum Decision {
     DUE,
     /** The run of this period has taken place. */
     NOT_DUE,
     /** It would be due, but the last run still works. */
-    STILL_RUNNING
+    STILL_RUNNING,
+    /** It would be due, but its {@code catchUp} time is over. */
+    TOO_LATE
   }
 
   /**
@@ -104,6 +114,7 @@ record JobRecord(List<Run> runs, List<Span> covered, long lastSuccess) {
    * @param end when it ended; its start until that is known
    * @param result the result
    * @param failure the class of its exception, or empty
+   * @param isRepeatable whether it is repeated once it no longer works
    */
   record Run(
       String timer,
@@ -114,15 +125,25 @@ record JobRecord(List<Run> runs, List<Span> covered, long lastSuccess) {
       long start,
       long end,
       Result result,
-      String failure) {
+      String failure,
+      boolean isRepeatable) {
 
     boolean isOf(JobTick tick) {
       return timer.equals(tick.timer()) && number == tick.number();
     }
 
-    Run ended(long now, Result how, String exception) {
+    Run ended(long now, Result how, String exception, boolean isByShutdown) {
       return new Run(
-          timer, number, schedule, instance, atStart, start, Math.max(start, now), how, exception);
+          timer,
+          number,
+          schedule,
+          instance,
+          atStart,
+          start,
+          Math.max(start, now),
+          how,
+          exception,
+          isRepeatable && isByShutdown);
     }
 
     /** Returns what the run covers if it works until now; null unless its schedule is a cron. */
@@ -141,9 +162,26 @@ record JobRecord(List<Run> runs, List<Span> covered, long lastSuccess) {
    * @param isLocked whether another call holds the job's lock
    */
   Decision decide(JobTick tick, Set<String> siblings, long now, boolean isLocked) {
+    Decision decision = decideWithoutWindow(tick, siblings, now, isLocked);
+    boolean isTooLate = tick.late() != null && !tick.catchUp().allows(tick.scheduledMillis(), now);
+    // Advice around the lock may retry a run that has started in time.
+    boolean hasEnded =
+        runs.stream().anyMatch(run -> run.isOf(tick) && run.result != Result.RUNNING);
+    return decision == Decision.DUE && isTooLate && !hasEnded ? Decision.TOO_LATE : decision;
+  }
+
+  private Decision decideWithoutWindow(
+      JobTick tick, Set<String> siblings, long now, boolean isLocked) {
     if (hasRunOf(tick)) {
       // A call finds its own run if a reply was lost, or if advice around the lock retries it.
       return Decision.DUE;
+    }
+    if (tick.late() == Late.MISSED || tick.late() == Late.CUT_OFF) {
+      // No scheduler has fired, so the record must still show the reason for the call.
+      long time = tick.late() == Late.MISSED ? missedTime(tick, now) : repeatableTime(tick);
+      return time == tick.scheduledMillis() && working(isLocked) == null
+          ? Decision.DUE
+          : Decision.NOT_DUE;
     }
     if (isEarly(tick, now)) {
       return Decision.NOT_DUE;
@@ -303,6 +341,42 @@ record JobRecord(List<Run> runs, List<Span> covered, long lastSuccess) {
     return runs.stream().anyMatch(run -> run.start > now + MAX_SKEW_MILLIS);
   }
 
+  // ---- late runs
+
+  /** Returns the latest scheduled time if it was missed; else {@link #NONE}. */
+  long missedTime(JobTick tick, long now) {
+    return tick.schedule() instanceof Cron cron
+            && runs.stream().anyMatch(run -> timeOf(run, cron) != NONE)
+            && !covered.isEmpty()
+            && nextDue(cron, Set.of()) <= now
+        ? cron.last(now)
+        : NONE;
+  }
+
+  /**
+   * Returns the scheduled time of the last run if it is repeatable; else {@link #NONE}. An instance
+   * does not repeat its own run, which has only lost its lease or its connection.
+   */
+  long repeatableTime(JobTick tick) {
+    Run last = lastRun();
+    return tick.catchUp().repeatIfCutOff()
+            && last != null
+            && last.isRepeatable
+            && !tick.hasOriginOf(last.timer)
+        ? timeOf(last, (Cron) tick.schedule())
+        : NONE;
+  }
+
+  /** Returns a run's scheduled time; {@link #NONE} if it is of another expression or time zone. */
+  private static long timeOf(Run run, Cron cron) {
+    Span span = run.atStart;
+    return span != null
+            && run.schedule.equals(cron.toString())
+            && cron.next(span.from - 1) == span.from
+        ? span.from
+        : NONE;
+  }
+
   // ---- changes, which only the holder of the job's lock makes
 
   /** Returns the record after a call has become a run. */
@@ -318,15 +392,27 @@ record JobRecord(List<Run> runs, List<Span> covered, long lastSuccess) {
       span = new Span(time, time + Math.max(0, late));
     }
     String schedule = tick.schedule().toString();
+    boolean isRepeatable = tick.catchUp().repeatIfCutOff() && tick.late() != Late.CUT_OFF;
     Run run =
         new Run(
-            tick.timer(), tick.number(), schedule, instance, span, now, now, Result.RUNNING, "");
+            tick.timer(),
+            tick.number(),
+            schedule,
+            instance,
+            span,
+            now,
+            now,
+            Result.RUNNING,
+            "",
+            isRepeatable);
     Stream<Run> others =
         runs.stream()
             .filter(other -> !other.schedule.equals(schedule))
             .map(
                 other ->
-                    other.result == Result.RUNNING ? other.ended(0, Result.CUT_OFF, "") : other);
+                    other.result == Result.RUNNING
+                        ? other.ended(0, Result.CUT_OFF, "", /* isByShutdown= */ false)
+                        : other);
     return new JobRecord(
         Stream.concat(Stream.of(run), others).limit(MAX_RUNS).toList(),
         covering(span, now),
@@ -337,13 +423,13 @@ record JobRecord(List<Run> runs, List<Span> covered, long lastSuccess) {
    * Returns the record after a run has ended. It is unchanged if a later run has started, which can
    * happen after a lost lease, or if the end is already recorded.
    */
-  JobRecord ended(JobTick tick, Result result, String failure, long now) {
+  JobRecord ended(JobTick tick, Result result, String failure, boolean isByShutdown, long now) {
     Run run = lastRun();
     if (run == null || !run.isOf(tick) || run.result != Result.RUNNING) {
       return this;
     }
     List<Run> all = new ArrayList<>(runs);
-    all.set(0, run.ended(now, result, failure));
+    all.set(0, run.ended(now, result, failure, isByShutdown));
     return new JobRecord(
         List.copyOf(all),
         covering(run.covers(now), now),
@@ -391,7 +477,7 @@ record JobRecord(List<Run> runs, List<Span> covered, long lastSuccess) {
               run.start,
               run.end,
               run.result,
-              run.failure));
+              run.isRepeatable ? line(run.failure, REPEATABLE) : run.failure));
     }
     covered.forEach(span -> text.add(line("covered", span.from, span.to)));
     if (lastSuccess != NONE) {
@@ -438,7 +524,8 @@ record JobRecord(List<Run> runs, List<Span> covered, long lastSuccess) {
         Long.parseLong(values[7]),
         Long.parseLong(values[8]),
         Result.valueOf(values[9]),
-        values[10]);
+        values[10],
+        values.length > 11 && values[11].equals(REPEATABLE));
   }
 
   private static Span parseSpan(String from, String to) {

@@ -63,7 +63,7 @@ sealed interface JobSchedule {
     return schedules;
   }
 
-  private static String resolve(String text, StringValueResolver values) {
+  static String resolve(String text, StringValueResolver values) {
     return Objects.requireNonNullElse(values.resolveStringValue(text), "");
   }
 

@@ -2,6 +2,7 @@ package io.holdfast.lock.spring.internal.job;
 
 import java.time.Duration;
 import java.time.InstantSource;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One call of a job by the scheduler of one instance. It becomes a run if {@link JobRecord} finds
@@ -14,6 +15,8 @@ import java.time.InstantSource;
  * @param scheduledMillis the time for which a cron schedule has fired
  * @param clock the instance's clock
  * @param isAfterFailure whether the last run on this instance has not succeeded
+ * @param catchUp the settings of the job that the call has reached
+ * @param late why the call depends on those settings; null if it is on time
  */
 record JobTick(
     String timer,
@@ -21,28 +24,76 @@ record JobTick(
     JobSchedule schedule,
     long scheduledMillis,
     InstantSource clock,
-    boolean isAfterFailure) {
+    boolean isAfterFailure,
+    CatchUp catchUp,
+    @Nullable Late late) {
+
+  /** The reason why a job with {@code catchUp} is called after its scheduled time. */
+  enum Late {
+    UNAVAILABLE("Redis was unavailable"),
+    LOCKED("its lock was held"),
+    MISSED("no instance started it in time"),
+    CUT_OFF("the first attempt was cut off. It will not be repeated again");
+
+    final String reason;
+
+    Late(String reason) {
+      this.reason = reason;
+    }
+  }
 
   private static final long MIN_RETRY_MILLIS = 1_000;
   private static final long MAX_RETRY_MILLIS = 60_000;
   private static final long MAX_YIELD_MILLIS = 5_000;
   private static final long MAX_JITTER_MILLIS = 1_000;
+  private static final long MIN_CHECK_MILLIS = 250;
+  private static final long MAX_CHECK_MILLIS = 10_000;
 
   /** Covers a long weekend, so that the last run is still known when an operator looks for it. */
   private static final Duration KEPT_AFTERWARDS = Duration.ofDays(7);
 
   JobTick(
       String timer, long number, JobSchedule schedule, long scheduledMillis, InstantSource clock) {
-    this(timer, number, schedule, scheduledMillis, clock, /* isAfterFailure= */ false);
+    this(
+        timer,
+        number,
+        schedule,
+        scheduledMillis,
+        clock,
+        /* isAfterFailure= */ false,
+        CatchUp.OFF,
+        null);
   }
 
   JobTick afterFailure() {
-    return new JobTick(timer, number, schedule, scheduledMillis, clock, /* isAfterFailure= */ true);
+    return new JobTick(
+        timer, number, schedule, scheduledMillis, clock, /* isAfterFailure= */ true, catchUp, late);
+  }
+
+  /** Returns this call with the settings of its job, which apply only to a cron schedule. */
+  JobTick with(CatchUp settings) {
+    return schedule instanceof JobSchedule.Cron
+        ? new JobTick(
+            timer, number, schedule, scheduledMillis, clock, isAfterFailure, settings, late)
+        : this;
+  }
+
+  /** Returns this call as a late one. The first reason stays. */
+  JobTick lateBecause(@Nullable Late reason) {
+    return late == null && catchUp.isOn()
+        ? new JobTick(
+            timer, number, schedule, scheduledMillis, clock, isAfterFailure, catchUp, reason)
+        : this;
   }
 
   /** Returns a call that follows this one, with a number that its timer has not used yet. */
   JobTick followUp(long unique, long time) {
-    return new JobTick(origin(timer) + "+" + unique, 1, schedule, time, clock);
+    return new JobTick(origin(timer) + "+" + unique, 1, schedule, time, clock).with(catchUp);
+  }
+
+  /** Returns whether a series of calls belongs to the same schedule on the same instance. */
+  boolean hasOriginOf(String otherTimer) {
+    return origin(otherTimer).equals(origin(timer));
   }
 
   /** Returns the series of regular calls that a series is, or follows up. */
@@ -60,7 +111,7 @@ record JobTick(
    * @param lastTimer the timer of the last run
    */
   long followUpDelayMillis(String lastTimer) {
-    if (isAfterFailure || origin(lastTimer).equals(origin(timer))) {
+    if (isAfterFailure || hasOriginOf(lastTimer)) {
       return yieldMillis();
     }
     long half = Math.min(MAX_JITTER_MILLIS, periodMillis() / 25) / 2;
@@ -83,9 +134,18 @@ record JobTick(
         Math.max(MIN_RETRY_MILLIS, Math.min(MAX_RETRY_MILLIS, periodMillis() / 2)));
   }
 
+  /** Returns the time between two checks for a late run. */
+  long checkMillis() {
+    // Uses the next period, because the tick of an instance's start has only a part of one.
+    long tenth =
+        Math.min(schedule.periodMillis(scheduledMillis + periodMillis()), catchUp.windowMillis())
+            / 10;
+    return Math.max(MIN_CHECK_MILLIS, Math.min(MAX_CHECK_MILLIS, tenth));
+  }
+
   /** Returns for how long Redis keeps the record after this run. */
   Duration keptFor() {
-    return KEPT_AFTERWARDS.plusMillis(2 * periodMillis());
+    return KEPT_AFTERWARDS.plusMillis(2 * periodMillis() + catchUp.windowMillis());
   }
 
   long periodMillis() {

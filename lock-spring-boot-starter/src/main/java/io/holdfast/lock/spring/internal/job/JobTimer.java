@@ -9,14 +9,19 @@ import io.holdfast.lock.spi.JobReply;
 import io.holdfast.lock.spring.internal.call.CallLease;
 import io.holdfast.lock.spring.internal.call.Transactions;
 import io.holdfast.lock.spring.internal.job.FollowUpScheduler.Task;
+import io.holdfast.lock.spring.internal.job.JobRecord.Decision;
 import io.holdfast.lock.spring.internal.job.JobRecord.FollowUp;
 import io.holdfast.lock.spring.internal.job.JobReport.Skip;
 import io.holdfast.lock.spring.internal.job.JobSchedule.Cron;
 import io.holdfast.lock.spring.internal.job.JobSchedule.Interval;
+import io.holdfast.lock.spring.internal.job.JobTick.Late;
+import java.time.Duration;
 import java.time.InstantSource;
-import java.util.List;
+import java.util.Map;
 import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -42,6 +47,10 @@ import org.springframework.scheduling.TaskScheduler;
  * The next regular call falls into the same period, so it sends no request, and keeps the new
  * follow-up.
  *
+ * <p>With {@link CatchUp}, a retry lasts for the whole window. The timer also <i>checks</i> the
+ * record when the application is ready, after each call, and while a run is open. A check that
+ * finds a missed or cut-off run plans a follow-up, which is decided like any other call.
+ *
  * <p>Thread-safe. The monitor is never held while calling out.
  */
 final class JobTimer {
@@ -57,6 +66,9 @@ final class JobTimer {
   private final FollowUpScheduler scheduler;
   private final JobTask task;
 
+  /** The next check for a late run, for each job that the task may call. */
+  private final Map<Job, Task> checks = new ConcurrentHashMap<>();
+
   private volatile @Nullable Future<?> regular;
 
   @GuardedBy("this")
@@ -70,14 +82,19 @@ final class JobTimer {
 
   /** The attempts of a call since its first failure. Guarded by the timer. */
   private static final class Retry {
+    final long beginNanos;
     JobTick tick;
+    @Nullable LockException failure;
     long deadlineNanos;
     long pauseMillis = FIRST_PAUSE_MILLIS;
     boolean isReported;
 
     Retry(Job job, JobTick tick) {
       this.tick = tick;
-      this.deadlineNanos = job.nanoTime() + tick.retryTime().toNanos();
+      this.beginNanos = job.nanoTime();
+      // Redis's clock ends the window earlier, if Redis replies.
+      this.deadlineNanos =
+          beginNanos + tick.retryTime().plusMillis(tick.catchUp().windowMillis()).toNanos();
     }
   }
 
@@ -127,16 +144,25 @@ final class JobTimer {
       attempt = job.tryStart(tick, transactions, onFailure);
     } catch (LockTimeoutException | LockUnavailableException e) {
       if (Job.isPermanent(e)) {
-        job.giveUp(e, tick);
+        job.giveUp(e, tick, tick.retryTime());
       } else {
         retry(job, tick, e);
       }
       return null;
     }
+    Retry ended;
     synchronized (this) {
+      ended = retry;
       retry = null;
-      isNextCallEarly = !isRegular && attempt.isNotDue() && tick.schedule() instanceof Interval;
+      isNextCallEarly =
+          !isRegular
+              && attempt.decision() == Decision.NOT_DUE
+              && tick.schedule() instanceof Interval;
     }
+    if (attempt.decision() == Decision.TOO_LATE) {
+      report(job, ended);
+    }
+    checkSoon(job, tick);
     if (attempt.followUp() != null) {
       plan(tick, attempt.followUp());
     }
@@ -150,11 +176,20 @@ final class JobTimer {
     return isEarly;
   }
 
-  /** Leaves a regular call to a pending retry, if there is one, and drops any other follow-up. */
+  /**
+   * Leaves a regular call to a pending retry, if there is one, and drops any other follow-up. With
+   * {@code catchUp}, a later time ends the retry instead, because it has a window of its own.
+   */
   private boolean joinRetry(Job job, JobTick tick) {
     Task dropped;
+    Retry ended = null;
     synchronized (this) {
-      if (retry != null && pending != null) {
+      if (retry != null && pending != null && tick.catchUp().isOn()) {
+        if (tick.scheduledMillis() <= retry.tick.scheduledMillis()) {
+          return true;
+        }
+        ended = retry;
+      } else if (retry != null && pending != null) {
         if (retry.isReported) {
           retry.isReported = false;
           retry.deadlineNanos = job.nanoTime() + tick.retryTime().toNanos();
@@ -171,6 +206,7 @@ final class JobTimer {
     if (dropped != null) {
       dropped.cancel(/* mayInterrupt= */ false);
     }
+    report(job, ended);
     return false;
   }
 
@@ -213,9 +249,14 @@ final class JobTimer {
     boolean isOver;
     boolean isLast;
     long pauseMillis;
+    long longestMillis = Math.max(LONGEST_PAUSE_MILLIS, tick.checkMillis() / 2);
+    Retry state;
     synchronized (this) {
-      Retry state = retry == null ? new Retry(job, tick) : retry;
-      state.tick = tick;
+      state = retry == null ? new Retry(job, tick) : retry;
+      state.tick =
+          tick.lateBecause(
+              failure instanceof LockTimeoutException ? Late.LOCKED : Late.UNAVAILABLE);
+      state.failure = failure;
       isOver = !state.isReported && job.nanoTime() - state.deadlineNanos >= 0;
       isLast = isOver && tick.schedule() instanceof Cron;
       state.isReported |= isOver;
@@ -223,15 +264,27 @@ final class JobTimer {
           state.isReported
               ? Math.min(SLOW_PAUSE_MILLIS, tick.retryTime().toMillis() / 2)
               : state.pauseMillis;
-      state.pauseMillis = Math.min(2 * state.pauseMillis, LONGEST_PAUSE_MILLIS);
+      state.pauseMillis = Math.min(2 * state.pauseMillis, longestMillis);
       retry = isLast ? null : state;
     }
     if (isOver) {
-      // As a task, so that an exception reaches the scheduler's error handler.
-      newStep(step -> job.giveUp(failure, tick)).schedule(0);
+      report(job, state);
     }
-    if (!isLast) {
+    if (isLast) {
+      checkSoon(job, tick);
+    } else {
       follow(step -> read(step, job, failure)).schedule(pauseMillis);
+    }
+  }
+
+  /** Reports the last failure in a task, so that it reaches the scheduler's error handler. */
+  private void report(Job job, @Nullable Retry state) {
+    if (state != null && state.failure != null) {
+      LockException failure = state.failure;
+      JobTick tick = state.tick;
+      long millis = TimeUnit.NANOSECONDS.toMillis(job.nanoTime() - state.beginNanos);
+      Duration time = tick.catchUp().isOn() ? Duration.ofMillis(millis) : tick.retryTime();
+      newStep(step -> job.giveUp(failure, tick, time)).schedule(0);
     }
   }
 
@@ -261,8 +314,63 @@ final class JobTimer {
         && job.isBlocked(tick, reply)) {
       retry(job, tick, last);
     } else {
-      follow(next -> callIfPending(next, null)).scheduleCall(tick.schedule(), 0);
+      Task call = follow(next -> callIfPending(next, null));
+      if (tick.late() == null) {
+        call.scheduleCall(tick.schedule(), 0);
+      } else {
+        job.whenReady(() -> call.scheduleCall(tick.schedule(), 0));
+      }
     }
+  }
+
+  // ---- checks for late runs
+
+  private void checkSoon(Job job, JobTick last) {
+    check(job, last, last.checkMillis());
+  }
+
+  /** Replaces the next check of a job that has {@code catchUp}. */
+  private void check(Job job, JobTick last, long waitMillis) {
+    if (!last.catchUp().isOn()) {
+      return;
+    }
+    Task next = newRead(job, reply -> onCheck(job, last, reply), () -> checkSoon(job, last));
+    Task replaced = checks.put(job, next);
+    if (replaced != null) {
+      replaced.cancel(/* mayInterrupt= */ false);
+    }
+    job.whenReady(() -> next.schedule(waitMillis));
+  }
+
+  private void onCheck(Job job, JobTick last, JobReply reply) {
+    JobRecord stored = JobRecord.parse(reply.record());
+    long now = Job.now(last, reply);
+    long missed = stored.missedTime(last, now);
+    long repeatable = stored.repeatableTime(last);
+    long untilNext = last.schedule().periodMillis(now);
+    if (stored.working(reply.locked()) != null) {
+      checkSoon(job, last);
+    } else if (last.catchUp().allows(missed, now)) {
+      planLate(last, missed, Late.MISSED, 0);
+    } else if (last.catchUp().allows(repeatable, now)) {
+      // Waits, because a run that has just reached its maxHold records that without the lock.
+      planLate(last, repeatable, Late.CUT_OFF, last.checkMillis());
+    } else if (now + untilNext <= last.clock().millis()) {
+      // This clock is ahead, so the scheduler will not fire for the next time.
+      check(job, last, untilNext + last.checkMillis());
+    }
+  }
+
+  private void planLate(JobTick after, long time, Late reason, long waitMillis) {
+    JobTick tick = after.followUp(calls.incrementAndGet(), time).lateBecause(reason);
+    Task call;
+    synchronized (this) {
+      if (retry != null) {
+        return; // A check follows its end.
+      }
+      call = follow(step -> callIfPending(step, tick));
+    }
+    call.scheduleCall(tick.schedule(), waitMillis);
   }
 
   // ---- the start and the end
@@ -276,22 +384,19 @@ final class JobTimer {
   void begin(@Nullable Future<?> future, JobSchedule schedule, InstantSource clock) {
     regular = future;
     JobTick first = new JobTick(id, 0, schedule, clock.millis(), clock);
-    List<Job> jobs = task.jobs();
-    jobs.forEach(job -> checkAtStart(job, first, 0));
+    for (Job job : task.jobs()) {
+      // A task without a name gets no extra call until a regular call has shown whose task it is.
+      JobTick ofJob = task.isNamed() ? first.with(job.catchUp()) : first;
+      checkAtStart(job, ofJob, 0);
+      check(job, ofJob, 0);
+    }
   }
 
   private void checkAtStart(Job job, JobTick first, long waitMillis) {
-    newStep(
-            step ->
-                job.read()
-                    .whenComplete(
-                        (reply, failure) -> {
-                          if (failure == null) {
-                            onReadAtStart(job, first, reply);
-                          } else if (!Job.isPermanent(Engine.unwrap(failure))) {
-                            checkAtStart(job, first, SLOW_PAUSE_MILLIS);
-                          }
-                        }))
+    newRead(
+            job,
+            reply -> onReadAtStart(job, first, reply),
+            () -> checkAtStart(job, first, SLOW_PAUSE_MILLIS))
         .schedule(waitMillis);
   }
 
@@ -334,6 +439,21 @@ final class JobTimer {
           }
         };
     return scheduler.newTask(ifActive, this::onRejected);
+  }
+
+  /** Returns a step that reads the record without blocking. */
+  private Task newRead(Job job, Consumer<JobReply> onReply, Runnable onOutage) {
+    return newStep(
+        step ->
+            job.read()
+                .whenComplete(
+                    (reply, failure) -> {
+                      if (failure == null) {
+                        onReply.accept(reply);
+                      } else if (!Job.isPermanent(Engine.unwrap(failure))) {
+                        onOutage.run();
+                      }
+                    }));
   }
 
   /** Otherwise all regular calls would be left to a retry that never comes. */

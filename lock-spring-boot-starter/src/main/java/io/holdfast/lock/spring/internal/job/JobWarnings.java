@@ -26,6 +26,9 @@ final class JobWarnings {
   /** Limits the warnings of a job that always takes several periods. */
   private static final long QUIET_MILLIS = Duration.ofMinutes(10).toMillis();
 
+  private static final String CATCH_UP =
+      ", except within the time that you set as catchUp on @DistributedJob";
+
   private final String job;
   private final AtomicBoolean hasWarnedOfClock = new AtomicBoolean();
 
@@ -64,10 +67,11 @@ final class JobWarnings {
         && isNew(due, now)) {
       LOG.warn(
           "Job '{}' ({}) is overdue by a period or more: a run was due at {}. Missed runs are not"
-              + " made up",
+              + " made up{}",
           job,
           tick.schedule(),
-          Instant.ofEpochMilli(due));
+          Instant.ofEpochMilli(due),
+          tick.schedule() instanceof Cron ? CATCH_UP : "");
     }
   }
 
@@ -134,10 +138,11 @@ final class JobWarnings {
     if (waitMillis <= 0 && isNew(due, now)) {
       LOG.warn(
           "Job '{}' ({}) has missed its run at {}, probably because no instance was up. Missed runs"
-              + " are not made up",
+              + " are not made up{}",
           job,
           first.schedule(),
-          Instant.ofEpochMilli(due));
+          Instant.ofEpochMilli(due),
+          CATCH_UP);
     }
     return Math.max(0, waitMillis);
   }

@@ -113,6 +113,7 @@ final class TimerCall {
 
   /** Returns the lease of the run, or null to skip it. Advice that retries calls this again. */
   @Nullable CallLease start(Job job, Transactions transactions, Runnable onFailure) {
-    return timer.start(job, tick, isRegular.getAndSet(false), transactions, onFailure);
+    return timer.start(
+        job, tick.with(job.catchUp()), isRegular.getAndSet(false), transactions, onFailure);
   }
 }

@@ -9,7 +9,7 @@
  * JobTimer}, which marks the thread with a {@code TimerCall}. Spring calls the proxy. The lock
  * interceptor finds the mark through {@code JobCalls}, and gets its lease from the job, by way of
  * the timer. If the call is skipped, the timer schedules a follow-up call with its {@code
- * FollowUpScheduler}.
+ * FollowUpScheduler}. The late runs that {@code CatchUp} allows are follow-up calls, too.
  *
  * <p>{@code DistributedJobs} creates and checks the jobs, and {@code EarlyProxyScheduling} keeps a
  * circular reference from bypassing their locks. {@code JobReport}, {@code JobMeters} and {@code

@@ -80,6 +80,11 @@ abstract class JobFixture {
   LockOptions defaults = LockOptions.defaults();
   Supplier<CompletableFuture<?>> work = () -> CompletableFuture.completedFuture(null);
 
+  /** The settings of the instances that start from now on. */
+  CatchUp catchUp = CatchUp.OFF;
+
+  CompletableFuture<?> ready = CompletableFuture.completedFuture(null);
+
   String stored = "";
 
   /** The failure of each request for the record, unless it is null. */
@@ -172,6 +177,8 @@ abstract class JobFixture {
     /** The future of the last schedule. */
     Future<?> future;
 
+    private boolean isDisconnected;
+
     Instance(Duration skew, JobSchedule... schedules) {
       LockAdvisor advisor = new LockAdvisor(new DefaultListableBeanFactory(), this, activeCalls);
       LockInterceptor interceptor = (LockInterceptor) advisor.getAdvice();
@@ -187,8 +194,8 @@ abstract class JobFixture {
               });
       proxies.addAdvice(interceptor);
       Object bean = proxies.getProxy();
-      job = new Job(operation, interceptor.locker(), isRedisAway, time::nanoTime);
-      job.update(operation, List.of(schedules), bean);
+      job = new Job(operation, interceptor.locker(), isRedisAway, time::nanoTime, ready);
+      job.update(operation, List.of(schedules), catchUp, bean);
       interceptor.addJob(operation.method(), job.calls());
       for (JobSchedule schedule : schedules) {
         future = schedule(new ScheduledMethodRunnable(bean, method), schedule, skew);
@@ -217,10 +224,31 @@ abstract class JobFixture {
               call ->
                   switch (call.getMethod().getName()) {
                     case "synchronizers" -> Optional.of(proxies.getProxy());
-                    case "job" -> request((JobUpdate) call.getArguments()[1], name);
+                    case "job" ->
+                        isDisconnected
+                            ? CompletableFuture.failedFuture(away)
+                            : request((JobUpdate) call.getArguments()[1], name);
                     default -> call.proceed();
                   });
       return (LockBackend) proxies.getProxy();
+    }
+
+    /** Makes all requests of this instance fail or work again, also those for locks. */
+    void disconnect(boolean isDown) {
+      isDisconnected = isDown;
+      backend.inject(isDown ? MemoryBackend.Fault.FAILS : MemoryBackend.Fault.NONE);
+    }
+
+    /** Begins a shutdown. A run goes on until the test ends it. */
+    void stop() {
+      activeCalls.beginShutdown();
+      future.cancel(false);
+    }
+
+    /** Leaves the lock of a run to expire. */
+    void kill() {
+      disconnect(true);
+      stop();
     }
 
     JobReport report() {

@@ -67,7 +67,7 @@ class JobRecordTest {
 
   private void run(JobTick tick, long start, long end) {
     start(tick, start);
-    stored = JobRecord.parse(stored.ended(tick, Result.SUCCEEDED, "", end).format());
+    stored = JobRecord.parse(stored.ended(tick, Result.SUCCEEDED, "", false, end).format());
   }
 
   private void run(JobTick tick, long now) {
@@ -96,7 +96,7 @@ class JobRecordTest {
     assertThat(stored.decide(hourly(NOON + HOUR), siblings, NOON + HOUR, true))
         .isEqualTo(STILL_RUNNING);
 
-    stored = stored.ended(slow, Result.FAILED, "", NOON + 61 * MINUTE);
+    stored = stored.ended(slow, Result.FAILED, "", false, NOON + 61 * MINUTE);
 
     assertThat(decide(hourly(NOON + HOUR), NOON + 62 * MINUTE)).isEqualTo(NOT_DUE);
     assertThat(decide(hourly(NOON + 2 * HOUR), NOON + 2 * HOUR)).isEqualTo(DUE);
@@ -249,7 +249,7 @@ class JobRecordTest {
     JobTick slow = tick("a", RATE);
     start(slow, NOON);
 
-    stored = stored.ended(slow, Result.SUCCEEDED, "", NOON + 3 * HOUR);
+    stored = stored.ended(slow, Result.SUCCEEDED, "", false, NOON + 3 * HOUR);
 
     assertThat(stored.nextDue(RATE, siblings)).isEqualTo(NOON + 3 * HOUR);
   }
@@ -394,7 +394,8 @@ class JobRecordTest {
     start(lostItsLease, NOON);
     start(tick("b", RATE), NOON + HOUR);
 
-    assertThat(stored.ended(lostItsLease, Result.LEASE_LOST, "", NOON + HOUR)).isEqualTo(stored);
+    assertThat(stored.ended(lostItsLease, Result.LEASE_LOST, "", false, NOON + HOUR))
+        .isEqualTo(stored);
   }
 
   @Test

@@ -412,7 +412,7 @@ class JobSimulationTest {
       }
 
       private void end(JobTick tick, Runnable afterwards) {
-        stored = JobRecord.parse(stored).ended(tick, Result.SUCCEEDED, "", now).format();
+        stored = JobRecord.parse(stored).ended(tick, Result.SUCCEEDED, "", false, now).format();
         lockedUntil = 0;
         running = null;
         afterwards.run();

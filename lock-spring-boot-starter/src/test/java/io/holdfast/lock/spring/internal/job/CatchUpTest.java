@@ -1,0 +1,488 @@
+package io.holdfast.lock.spring.internal.job;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.holdfast.lock.Lease;
+import io.holdfast.lock.LockUnavailableException;
+import io.holdfast.lock.spring.internal.job.JobReport.Result;
+import io.holdfast.lock.spring.internal.job.JobReport.Skip;
+import io.holdfast.lock.spring.internal.job.JobSchedule.Cron;
+import java.time.Duration;
+import java.time.ZoneId;
+import java.time.ZoneOffset;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.scheduling.support.CronTrigger;
+
+/** Missed and cut-off runs of an hourly job that may start half an hour late. */
+class CatchUpTest extends JobFixture {
+
+  private static final long HOUR = 60 * MINUTE;
+  private static final long LEASE = 30 * SECOND;
+  private static final Cron HOURLY = new Cron(new CronTrigger("0 0 * * * *"), ZoneOffset.UTC);
+
+  CatchUpTest() {
+    catchUp = new CatchUp(30 * MINUTE, /* repeatIfCutOff= */ true);
+  }
+
+  /** Leaves the record of a run at 13:00, which is not counted, and no instance until the time. */
+  private void downUntil(long millis) {
+    Instance old = start(HOURLY);
+    advanceTo(HOUR);
+    old.stop();
+    runs.clear();
+    advanceTo(millis);
+  }
+
+  /** Returns the instance that has started the run of 13:00. Another instance is idle. */
+  private Instance runningBesideAnother() {
+    Instance first = start(HOURLY);
+    start(HOURLY);
+    advanceTo(HOUR);
+    return first;
+  }
+
+  private void assertOneRunSoonAfter(long millis) {
+    assertThat(runs).hasSize(1);
+    assertThat(runs.get(0)).isBetween(millis, millis + 10 * SECOND);
+  }
+
+  // ---- all instances were down
+
+  @Test
+  void missedTime_runsOnOneStartingInstance_withOneLogLine(CapturedOutput output) {
+    downUntil(150 * MINUTE);
+
+    start(HOURLY);
+    start(HOURLY);
+    advanceTo(3 * HOUR);
+
+    assertThat(runs).containsExactly(150 * MINUTE, 3 * HOUR);
+    assertThat(lines(output, "Job 'job'"))
+        .singleElement()
+        .asString()
+        .contains("for 2026-06-01T14:00:00Z late, because no instance started it");
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {-20, 0, 20})
+  void missedTime_afterTheWindowByRedissClock_isSkippedWithAWarning(
+      long skew, CapturedOutput output) {
+    downUntil(150 * MINUTE + 1);
+
+    new Instance(Duration.ofSeconds(skew), HOURLY);
+    advanceTo(179 * MINUTE);
+
+    assertThat(runs).isEmpty();
+    assertThat(lines(output, "has missed its run")).hasSize(1);
+  }
+
+  @Test
+  void missedTime_withoutCatchUp_hasAWarningThatNamesIt(CapturedOutput output) {
+    catchUp = CatchUp.OFF;
+    downUntil(130 * MINUTE);
+
+    start(HOURLY);
+    advanceTo(179 * MINUTE);
+
+    assertThat(runs).isEmpty();
+    assertThat(lines(output, "has missed its run")).singleElement().asString().contains("catchUp");
+  }
+
+  @Test
+  void severalMissedTimes_causeOneRun_forTheLatest(CapturedOutput output) {
+    catchUp = new CatchUp(24 * HOUR, false);
+    downUntil(250 * MINUTE);
+
+    start(HOURLY);
+    advanceTo(299 * MINUTE);
+
+    assertThat(runs).containsExactly(250 * MINUTE);
+    assertThat(lines(output, "Job 'job'")).singleElement().asString().contains("T16:00:00Z");
+  }
+
+  @Test
+  void missedTimesOfTwoExpressions_causeOneRun() {
+    Cron other = new Cron(new CronTrigger("0 5 * * * *"), ZoneOffset.UTC);
+    Instance old = start(other, HOURLY);
+    advanceTo(70 * MINUTE);
+    old.stop();
+    runs.clear();
+    advanceTo(130 * MINUTE);
+
+    start(other, HOURLY);
+    advanceTo(179 * MINUTE);
+
+    assertThat(runs).containsExactly(130 * MINUTE);
+  }
+
+  @Test
+  void timeThatOnlyTheClockOfAStartingInstanceHasPassed_runs() {
+    downUntil(2 * HOUR - 5 * SECOND);
+
+    new Instance(Duration.ofSeconds(20), HOURLY);
+    advanceTo(179 * MINUTE);
+
+    assertOneRunSoonAfter(2 * HOUR);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"0 0 * * * *, UTC, true", "0 5 * * * *, UTC, false", "0 0 * * * *, +00:45, false"})
+  void start_withoutARecordOfTheSchedule_makesUpNothing(String cron, ZoneId zone, boolean isEmpty) {
+    downUntil(140 * MINUTE);
+    stored = isEmpty ? "" : stored;
+
+    start(new Cron(new CronTrigger(cron, zone), zone));
+    advanceTo(179 * MINUTE);
+
+    assertThat(runs).isEmpty();
+  }
+
+  @Test
+  void application_thatIsReadyOnlyAfterTheWindow_warnsInsteadOfRunning(CapturedOutput output) {
+    downUntil(130 * MINUTE);
+    ready = new CompletableFuture<>();
+    start(HOURLY);
+    advanceTo(151 * MINUTE);
+
+    ready.complete(null);
+    advanceTo(179 * MINUTE);
+
+    assertThat(runs).isEmpty();
+    assertThat(lines(output, "has missed its run")).hasSize(1);
+  }
+
+  // ---- no Redis, or a held lock
+
+  @Test
+  void dueCall_goesOnAfterAnOutage_evenWithoutARecord(CapturedOutput output) {
+    outage = away;
+    start(HOURLY);
+    start(HOURLY);
+    advanceTo(80 * MINUTE);
+
+    outage = null;
+    advanceTo(119 * MINUTE);
+
+    assertOneRunSoonAfter(80 * MINUTE);
+    assertThat(errors).isEmpty();
+    assertThat(lines(output, "late, because Redis was unavailable")).hasSize(1);
+  }
+
+  @Test
+  void dueCall_afterAnOutage_waitsUntilTheApplicationIsReady() {
+    ready = new CompletableFuture<>();
+    outage = away;
+    start(HOURLY);
+    advanceTo(70 * MINUTE);
+    outage = null;
+    advanceTo(80 * MINUTE);
+
+    ready.complete(null);
+    advanceTo(119 * MINUTE);
+
+    assertThat(runs).containsExactly(80 * MINUTE);
+  }
+
+  @Test
+  void instanceThatStartsInAnOutage_makesUpTheRunAfterIt() {
+    downUntil(125 * MINUTE);
+    outage = away;
+    start(HOURLY);
+    advanceTo(140 * MINUTE);
+
+    outage = null;
+    advanceTo(179 * MINUTE);
+
+    assertOneRunSoonAfter(140 * MINUTE);
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {1, 10 * MINUTE})
+  void outage_beyondTheWindow_skipsTheRun_andIsReportedOnce(long beyond) {
+    outage = away;
+    start(HOURLY);
+    advanceTo(90 * MINUTE + beyond);
+
+    outage = null;
+    advanceTo(2 * HOUR);
+
+    assertThat(runs).containsExactly(2 * HOUR);
+    assertThat(errors).singleElement().isInstanceOf(LockUnavailableException.class);
+  }
+
+  @Test
+  void outage_overSeveralTimes_runsTheLatest_andReportsTheOthers(CapturedOutput output) {
+    catchUp = new CatchUp(24 * HOUR, false);
+    outage = away;
+    Instance instance = start(HOURLY);
+    advanceTo(190 * MINUTE);
+
+    outage = null;
+    advanceTo(239 * MINUTE);
+
+    assertOneRunSoonAfter(190 * MINUTE);
+    assertThat(lines(output, "T15:00:00Z late")).hasSize(1);
+    assertThat(instance.job.count(Skip.UNAVAILABLE)).isEqualTo(2);
+  }
+
+  @Test
+  void lateStart_whoseReplyIsLost_runsOnce() {
+    downUntil(130 * MINUTE);
+    beforeUpdate = () -> outage = away;
+    start(HOURLY);
+    advanceTo(135 * MINUTE);
+
+    beforeUpdate = () -> {};
+    outage = null;
+    advanceTo(179 * MINUTE);
+
+    assertOneRunSoonAfter(135 * MINUTE);
+  }
+
+  @Test
+  void heldLock_delaysTheRun(CapturedOutput output) {
+    Lease other = holdLock();
+    start(HOURLY);
+    advanceTo(80 * MINUTE);
+
+    other.release();
+    advanceTo(119 * MINUTE);
+
+    assertOneRunSoonAfter(80 * MINUTE);
+    assertThat(lines(output, "Job 'job'")).singleElement().asString().contains("its lock was held");
+  }
+
+  @Test
+  void heldLock_beyondTheWindow_skipsTheRunWithAWarning(CapturedOutput output) {
+    Lease other = holdLock();
+    start(HOURLY);
+    advanceTo(90 * MINUTE + 1);
+
+    other.release();
+    advanceTo(119 * MINUTE);
+
+    assertThat(runs).isEmpty();
+    assertThat(lines(output, "This run is skipped")).singleElement().asString().contains("PT30M");
+  }
+
+  @Test
+  void timeThatPassesDuringARun_isSkipped() {
+    CompletableFuture<Void> end = slowRun();
+    runningBesideAnother();
+    advanceTo(125 * MINUTE);
+
+    end.complete(null);
+    start(HOURLY);
+    advanceTo(3 * HOUR);
+
+    assertThat(runs).containsExactly(HOUR, 3 * HOUR);
+  }
+
+  @Test
+  void timeThatPassesDuringTheLeaseOfADeadInstance_runs() {
+    work = CompletableFuture::new;
+    Instance first = runningBesideAnother();
+    advanceTo(2 * HOUR - SECOND);
+
+    first.kill();
+    advanceTo(121 * MINUTE);
+
+    assertThat(runs).hasSize(2);
+  }
+
+  // ---- runs that are cut off
+
+  @Test
+  void crash_isRepeatedWithinAMinuteOfTheLeasesEnd(CapturedOutput output) {
+    work = CompletableFuture::new;
+    Instance first = runningBesideAnother();
+    advanceTo(70 * MINUTE);
+
+    first.kill();
+    advanceTo(71 * MINUTE + LEASE);
+
+    assertThat(runs).hasSize(2);
+    assertThat(lines(output, "T13:00:00Z late, because the first attempt was cut off")).hasSize(1);
+  }
+
+  @Test
+  void crashInEachRun_isRepeatedOnceByTheRestartedInstance() {
+    work = CompletableFuture::new;
+
+    for (int minute = 62; minute < 80; minute += 2) {
+      Instance instance = start(HOURLY);
+      advanceTo(minute * MINUTE);
+      instance.kill();
+    }
+
+    assertThat(runs).hasSize(2);
+  }
+
+  @Test
+  void crash_whoseLeaseOutlastsTheWindow_isNotRepeated() {
+    work = CompletableFuture::new;
+    Instance first = runningBesideAnother();
+    advanceTo(90 * MINUTE - SECOND);
+
+    first.kill();
+    advanceTo(119 * MINUTE);
+
+    assertThat(runs).hasSize(1);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void crash_isNotRepeated_ifOneOfBothInstancesLacksTheAttribute(boolean isOnFirst) {
+    work = CompletableFuture::new;
+    catchUp = new CatchUp(30 * MINUTE, isOnFirst);
+    Instance first = start(HOURLY);
+    catchUp = new CatchUp(30 * MINUTE, !isOnFirst);
+    start(HOURLY);
+    advanceTo(HOUR);
+
+    first.kill();
+    advanceTo(119 * MINUTE);
+
+    assertThat(runs).hasSize(1);
+  }
+
+  @Test
+  void shutdown_thatMakesTheMethodThrow_isRepeated() {
+    CompletableFuture<Void> end = slowRun();
+    Instance first = runningBesideAnother();
+
+    first.stop();
+    end.completeExceptionally(new IllegalStateException("the pool is closed"));
+    advanceTo(61 * MINUTE);
+
+    assertThat(first.job.count(Result.CUT_OFF)).isOne();
+    assertThat(runs).hasSize(2);
+  }
+
+  @Test
+  void shutdown_thatInterruptsAMethodWhichThenReturns_isRepeated() {
+    CompletableFuture<Void> end = slowRun();
+    runningBesideAnother().stop();
+
+    Thread.currentThread().interrupt();
+    end.complete(null);
+    assertThat(Thread.interrupted()).isTrue();
+    advanceTo(61 * MINUTE);
+
+    assertThat(runs).hasSize(2);
+  }
+
+  @Test
+  void shutdown_thatLetsTheRunFinish_isNotRepeated() {
+    CompletableFuture<Void> end = slowRun();
+    runningBesideAnother().stop();
+
+    end.complete(null);
+    advanceTo(119 * MINUTE);
+
+    assertThat(runs).hasSize(1);
+  }
+
+  @Test
+  void shutdown_withoutCatchUp_leavesAnExceptionAFailure() {
+    catchUp = CatchUp.OFF;
+    CompletableFuture<Void> end = slowRun();
+    Instance first = runningBesideAnother();
+
+    first.stop();
+    end.completeExceptionally(new InterruptedException());
+
+    assertThat(first.job.count(Result.FAILED)).isOne();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void exception_isNotRepeated(boolean isCancellation) {
+    slowRun()
+        .completeExceptionally(
+            isCancellation ? new CancellationException() : new IllegalStateException());
+    runningBesideAnother();
+
+    advanceTo(119 * MINUTE);
+
+    assertThat(runs).hasSize(1);
+  }
+
+  @Test
+  void hungRun_thatReachesMaxHold_isNotRepeated() {
+    defaults = defaults.toBuilder().maxHold(Duration.ofMinutes(5)).build();
+    work = CompletableFuture::new;
+    runningBesideAnother();
+
+    advanceTo(2 * HOUR);
+
+    assertThat(runs).containsExactly(HOUR, 2 * HOUR);
+  }
+
+  @Test
+  void finishedRun_thatCannotRecordItsEnd_isRepeatedByAnotherInstance() {
+    CompletableFuture<Void> end = slowRun();
+    runningBesideAnother().disconnect(true);
+
+    end.complete(null);
+    advanceTo(119 * MINUTE);
+
+    assertThat(runs).hasSize(2);
+  }
+
+  @Test
+  void runThatLosesItsLease_isRepeated_butNotByItsOwnInstance() {
+    work = CompletableFuture::new;
+    start(HOURLY);
+    advanceTo(HOUR);
+
+    locks.delete("job");
+    advanceTo(70 * MINUTE);
+    assertThat(runs).hasSize(1);
+    start(HOURLY);
+    advanceTo(71 * MINUTE);
+
+    assertThat(runs).hasSize(2);
+  }
+
+  // ---- costs and the record
+
+  @ParameterizedTest
+  @CsvSource({"0, 6", "30, 8"})
+  void period_costsEachInstanceOneMoreRequest_onlyWithCatchUp(long minutes, int expected) {
+    catchUp = new CatchUp(minutes * MINUTE, false);
+    runningBesideAnother();
+    advanceTo(90 * MINUTE);
+    requests.clear();
+
+    advanceTo(150 * MINUTE);
+
+    assertThat(requests).hasSize(expected);
+  }
+
+  @Test
+  void record_outlivesALongWindow() {
+    JobTick tick = new JobTick("a", 1, HOURLY, BEGIN.toEpochMilli(), () -> BEGIN);
+
+    Duration keptFor = tick.with(new CatchUp(1_000 * HOUR, false)).keptFor();
+
+    assertThat(keptFor).isGreaterThan(Duration.ofHours(1 + 1_000));
+  }
+
+  /** Clients that do not know the mark ignore further values of a line. */
+  @Test
+  void record_ofARepeatableRun_onlyHasAFurtherValue() {
+    JobTick tick = new JobTick("a", 1, HOURLY, 0, () -> BEGIN);
+    String run = "run\ta\t1\tcron 0 0 * * * *\tpod\t0\t5\t5\t5\tRUNNING\t";
+
+    assertThat(JobRecord.EMPTY.started(tick, "pod", 5).format()).isEqualTo(run + "\ncovered\t0\t5");
+    assertThat(JobRecord.EMPTY.started(tick.with(catchUp), "pod", 5).format())
+        .isEqualTo(run + "\trepeatable\ncovered\t0\t5");
+  }
+}
