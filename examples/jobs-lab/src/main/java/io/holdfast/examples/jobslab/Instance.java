@@ -1,34 +1,19 @@
 package io.holdfast.examples.jobslab;
 
 import io.holdfast.lock.spring.DistributedJob;
-import io.holdfast.lock.spring.autoconfigure.LockAnnotationAutoConfiguration;
-import io.holdfast.lock.spring.autoconfigure.LockAutoConfiguration;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
-import net.javacrumbs.shedlock.core.LockProvider;
-import net.javacrumbs.shedlock.provider.redis.spring.RedisLockProvider;
-import net.javacrumbs.shedlock.spring.annotation.EnableSchedulerLock;
 import net.javacrumbs.shedlock.spring.annotation.SchedulerLock;
 import org.springframework.boot.SpringApplication;
-import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
-import org.springframework.boot.autoconfigure.task.TaskSchedulingAutoConfiguration;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
-import org.springframework.core.env.Environment;
-import org.springframework.data.redis.connection.lettuce.LettuceConnectionFactory;
-import org.springframework.scheduling.annotation.EnableScheduling;
+import org.springframework.context.annotation.Import;
 import org.springframework.scheduling.annotation.Scheduled;
 
 /** A process with each kind of job for both libraries. Prints a line for each run. */
 @Configuration(proxyBeanMethods = false)
-@EnableScheduling
-@EnableSchedulerLock(defaultLockAtMostFor = "14s")
-@ImportAutoConfiguration({
-  TaskSchedulingAutoConfiguration.class,
-  LockAutoConfiguration.class,
-  LockAnnotationAutoConfiguration.class
-})
+@Import(Libraries.class)
 class Instance {
 
   static final Duration PERIOD = Duration.ofSeconds(15);
@@ -44,17 +29,6 @@ class Instance {
     System.out.println("ready");
     System.in.readAllBytes();
     System.exit(0);
-  }
-
-  @Bean
-  LettuceConnectionFactory redis(Environment environment) {
-    return new LettuceConnectionFactory(
-        "127.0.0.1", environment.getRequiredProperty("port", Integer.class));
-  }
-
-  @Bean
-  LockProvider shedLock(LettuceConnectionFactory redis) {
-    return new RedisLockProvider(redis);
   }
 
   @Bean

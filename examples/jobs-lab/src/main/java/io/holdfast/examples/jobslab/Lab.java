@@ -2,9 +2,9 @@ package io.holdfast.examples.jobslab;
 
 import io.holdfast.examples.launch.RedisProcess;
 import java.io.IOException;
+import java.io.PrintStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,11 +31,20 @@ final class Lab implements AutoCloseable {
   private final List<Process> instances = new ArrayList<>();
   private final Semaphore ready = new Semaphore(0);
   private final Map<String, List<Runs.Run>> runs = new ConcurrentHashMap<>();
+  private final PrintStream progress;
+
+  Lab(PrintStream progress) {
+    this.progress = progress;
+  }
 
   /** Returns the runs of each job within the time, which begins after all instances are up. */
   Map<String, Runs> run(Duration time) throws InterruptedException {
+    progress.println("Starting three instances whose clocks are 20 s apart.");
     SKEWS.forEach(skew -> instances.add(start(skew)));
     awaitReady(SKEWS.size());
+    progress.printf(
+        "All are up. In %s s, the lab begins to count their runs for %s min.%n",
+        MARGIN.toSeconds(), time.toMinutes());
     TimeUnit.NANOSECONDS.sleep(MARGIN.toNanos());
     long firstPeriod = Instance.currentPeriod() + 1;
     long begin = System.nanoTime();
@@ -44,12 +53,20 @@ final class Lab implements AutoCloseable {
     for (int turn = 0; next - end < 0; turn++) {
       TimeUnit.NANOSECONDS.sleep(next - System.nanoTime());
       int index = turn % SKEWS.size();
-      stop(instances.get(index), turn % 2 == 0);
+      boolean isKilled = turn % 2 == 0;
+      progress.printf(
+          "%s of %s s: %s instance %s and starting it again.%n",
+          TimeUnit.NANOSECONDS.toSeconds(next - begin),
+          time.toSeconds(),
+          isKilled ? "killing" : "stopping",
+          index + 1);
+      stop(instances.get(index), isKilled);
       instances.set(index, start(SKEWS.get(index)));
       awaitReady(1); // On a slow machine, too, two instances are always up.
       next = Math.max(next + BETWEEN_RESTARTS.toNanos(), System.nanoTime());
     }
     TimeUnit.NANOSECONDS.sleep(end - System.nanoTime());
+    progress.printf("Waiting %s s for the instance whose clock is late.%n", MARGIN.toSeconds());
     TimeUnit.NANOSECONDS.sleep(MARGIN.toNanos());
     // A cron run counts for its scheduled time, which a wrong clock reaches earlier or later.
     Predicate<Runs.Run> scheduledWithin =
@@ -73,27 +90,9 @@ final class Lab implements AutoCloseable {
   }
 
   private Process start(String skew) {
-    ProcessBuilder command =
-        new ProcessBuilder(
-            "faketime",
-            "-m",
-            "-f",
-            skew,
-            Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-            "-XX:TieredStopAtLevel=1",
-            "-XX:+UseSerialGC",
-            "-Xmx96m",
-            "-cp",
-            System.getProperty("java.class.path"),
-            Instance.class.getName(),
-            "--port=" + redis.port(),
-            "--holdfast.lock.mistakes=fail",
-            "--holdfast.lock.redis.request-timeout=10s",
-            "--holdfast.lock.redis.connect-timeout=60s",
-            "--holdfast.lock.redis.uri=redis://" + redis.address(),
-            "--spring.task.scheduling.pool.size=6",
-            "--spring.main.banner-mode=off",
-            "--logging.level.root=error");
+    ProcessBuilder command = new ProcessBuilder("faketime", "-m", "-f", skew);
+    command.command().addAll(Libraries.command(Instance.class, redis));
+    command.command().add("--logging.level.root=error");
     // Only the wall clock is wrong. Without the second setting, timed waits of the JVM spin.
     command.environment().put("FAKETIME_DONT_FAKE_MONOTONIC", "1");
     command.environment().put("FAKETIME_FORCE_MONOTONIC_FIX", "0");
