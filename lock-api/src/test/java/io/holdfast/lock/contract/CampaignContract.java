@@ -81,7 +81,7 @@ public abstract class CampaignContract extends ContractKit {
 
   @Test
   void leader_losesItsLease_isNotifiedAndCampaignsAgain() {
-    LockOptions renewed = LockOptions.builder().leaseTime(RENEWED).build();
+    LockOptions renewed = options().leaseTime(RENEWED).build();
     Recorder candidate = new Recorder();
     client().election(name, renewed).campaign(candidate);
     Lease lost = awaitTerm(candidate, 1);

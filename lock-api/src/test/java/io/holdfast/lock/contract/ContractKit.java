@@ -42,9 +42,13 @@ public abstract class ContractKit {
    */
   static final Duration SHORT_WAIT = Duration.ofMillis(800);
 
+  /**
+   * For acquisitions that must be granted when a {@link #SHORT} lease expires, and not much later.
+   */
+  static final Duration EXPIRY_WAIT = Duration.ofSeconds(10);
+
   /** For all other leases: they outlast every wait, so an expiry cannot pass for a release. */
-  static final LockOptions HELD_FOR_AN_HOUR =
-      LockOptions.builder().leaseTime(RealTime.OUTLASTS_WAITS).build();
+  static final LockOptions HELD_FOR_AN_HOUR = options().leaseTime(RealTime.OUTLASTS_WAITS).build();
 
   /** For tests with many competing threads: the last one waits for all others. */
   static final LockOptions LONG_WAIT =
@@ -58,6 +62,14 @@ public abstract class ContractKit {
   @BeforeAll
   static void allowForABusyMachine() {
     RealTime.allowForABusyMachine();
+  }
+
+  /**
+   * Returns a builder for tests that do not test the wait time. The default wait time is too short
+   * for a busy machine, because a test may open several clients while an acquisition waits.
+   */
+  static LockOptions.Builder options() {
+    return LockOptions.builder().waitTime(Duration.ofMinutes(2));
   }
 
   /** Returns the deployment that the contract runs on. */

@@ -27,7 +27,7 @@ public abstract class LeaseContract extends ContractKit {
 
   @Test
   void watchdog_keepsALeaseBeyondItsLeaseTime() throws Exception {
-    LockOptions renewed = LockOptions.builder().leaseTime(RENEWED).build();
+    LockOptions renewed = options().leaseTime(RENEWED).build();
     DistributedLock theirs = lockOfAnotherClient();
 
     try (Lease lease = lock(client(), name, renewed).acquire()) {
@@ -38,7 +38,7 @@ public abstract class LeaseContract extends ContractKit {
 
   @Test
   void fixedLease_afterItsLeaseTime_isLostAndNotifiesItsListener() throws Exception {
-    LockOptions fixed = LockOptions.builder().fixedLease(SHORT).build();
+    LockOptions fixed = options().fixedLease(SHORT).build();
     CountDownLatch notified = new CountDownLatch(1);
     Lease lease =
         lock(clientForShortLeases(), name, fixed).acquire().onLost(loss -> notified.countDown());
@@ -57,7 +57,7 @@ public abstract class LeaseContract extends ContractKit {
   @Test
   void renew_fixedLease_excludesOthersForTheNewTime() throws Exception {
     Duration firstLeaseTime = Duration.ofSeconds(4);
-    LockOptions fixed = LockOptions.builder().fixedLease(firstLeaseTime).build();
+    LockOptions fixed = options().fixedLease(firstLeaseTime).build();
     DistributedLock theirs = lockOfAnotherClient();
 
     try (Lease lease = lock(clientForShortLeases(), name, fixed).acquire()) {
@@ -70,7 +70,7 @@ public abstract class LeaseContract extends ContractKit {
 
   @Test
   void renew_forAShorterTime_freesTheLockEarlier() throws Exception {
-    LockOptions fixed = LockOptions.builder().fixedLease(RealTime.OUTLASTS_WAITS).build();
+    LockOptions fixed = options().fixedLease(RealTime.OUTLASTS_WAITS).build();
     Lease lease = lock(clientForShortLeases(), name, fixed).acquire();
 
     lease.renewAsync(SHORT); // After a pause, the lease ends before this is confirmed.
@@ -84,7 +84,7 @@ public abstract class LeaseContract extends ContractKit {
 
   @Test
   void deletedLock_isReportedAsLostByTheNextRenewal() throws Exception {
-    LockOptions renewed = LockOptions.builder().leaseTime(RENEWED).build();
+    LockOptions renewed = options().leaseTime(RENEWED).build();
     Lease lease = lock(client(), name, renewed).acquire();
 
     deleteLock(name);
@@ -196,7 +196,7 @@ public abstract class LeaseContract extends ContractKit {
 
   @Test
   void withLease_leaseLostDuringTheAction_throwsAfterTheActionEnds() throws Exception {
-    LockOptions options = LockOptions.builder().leaseTime(RENEWED).build();
+    LockOptions options = options().leaseTime(RENEWED).build();
     DistributedLock lock = lock(client(), name, options);
     AtomicBoolean ended = new AtomicBoolean();
 
@@ -240,7 +240,7 @@ public abstract class LeaseContract extends ContractKit {
 
   @Test
   void interruptOnLoss_interruptsTheThreadThatAcquired() throws Exception {
-    LockOptions options = LockOptions.builder().leaseTime(RENEWED).interruptOnLoss(true).build();
+    LockOptions options = options().leaseTime(RENEWED).interruptOnLoss(true).build();
     DistributedLock lock = lock(client(), name, options);
     CountDownLatch acquired = new CountDownLatch(1);
     Future<Boolean> holder =

@@ -36,7 +36,7 @@ import org.junit.jupiter.api.Timeout;
 public abstract class ListContractTest {
 
   private static final Duration LONG = Duration.ofMinutes(1);
-  private static final LockOptions OPTIONS = LockOptions.builder().leaseTime(LONG).build();
+  private static final LockOptions OPTIONS = ContractKit.options().leaseTime(LONG).build();
   private static final AtomicInteger TESTS = new AtomicInteger();
 
   private final String keyPrefix = "list" + TESTS.incrementAndGet();

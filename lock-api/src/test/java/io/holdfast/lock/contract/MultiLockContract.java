@@ -31,7 +31,7 @@ public abstract class MultiLockContract extends ContractKit {
   private final List<String> all = List.of(third, first, second, first);
 
   private DistributedLock allOfAnotherClient() {
-    return client().multiLock(all);
+    return client().multiLock(all, HELD_FOR_AN_HOUR);
   }
 
   private void assertFree(String... names) throws InterruptedException {
@@ -59,7 +59,7 @@ public abstract class MultiLockContract extends ContractKit {
 
   @Test
   void tryAcquire_whileOneMutexIsHeld_keepsNone() throws Exception {
-    try (Lease held = client().lock(second).acquire()) {
+    try (Lease held = client().lock(second, HELD_FOR_AN_HOUR).acquire()) {
       assertThat(allOfAnotherClient().tryAcquire()).isEmpty();
       assertFree(first, third);
       assertThat(allOfAnotherClient().tryAcquire(SHORT_WAIT)).isEmpty();
@@ -73,7 +73,7 @@ public abstract class MultiLockContract extends ContractKit {
     LockOptions shortWait = LockOptions.builder().waitTime(SHORT_WAIT).build();
     DistributedLock lock = client().multiLock(all, shortWait);
 
-    try (Lease held = client().lock(second).acquire()) {
+    try (Lease held = client().lock(second, HELD_FOR_AN_HOUR).acquire()) {
       assertThat(held.isHeld()).isTrue();
       assertThatThrownBy(lock::acquire)
           .isInstanceOfSatisfying(
@@ -87,7 +87,7 @@ public abstract class MultiLockContract extends ContractKit {
 
   @Test
   void acquireAsync_heldMutexReleased_isGranted() throws Exception {
-    Lease held = client().lock(third).acquire();
+    Lease held = client().lock(third, HELD_FOR_AN_HOUR).acquire();
     CompletableFuture<Lease> waiter = allOfAnotherClient().acquireAsync().toCompletableFuture();
     assertThat(waiter).isNotDone();
 
@@ -98,7 +98,7 @@ public abstract class MultiLockContract extends ContractKit {
 
   @Test
   void acquireAsync_cancelledWhileWaiting_freesEveryMutex() throws Exception {
-    Lease held = client().lock(third).acquire();
+    Lease held = client().lock(third, HELD_FOR_AN_HOUR).acquire();
     CompletableFuture<Lease> waiter = allOfAnotherClient().acquireAsync().toCompletableFuture();
 
     waiter.cancel(true);
@@ -135,7 +135,7 @@ public abstract class MultiLockContract extends ContractKit {
 
   @Test
   void lease_oneMutexDeleted_isLostAndKeepsTheOthersUntilReleased() throws Exception {
-    LockOptions renewed = LockOptions.builder().leaseTime(RENEWED).build();
+    LockOptions renewed = options().leaseTime(RENEWED).build();
     Lease lease = client().multiLock(all, renewed).acquire();
     CompletableFuture<LeaseLostException> loss = new CompletableFuture<>();
     lease.onLost(loss::complete);
@@ -156,7 +156,7 @@ public abstract class MultiLockContract extends ContractKit {
   @Test
   void renew_extendsEveryMutex() throws Exception {
     // Renewed, because the first mutex may have to wait for the others for long.
-    LockOptions renewed = LockOptions.builder().leaseTime(RENEWED).build();
+    LockOptions renewed = options().leaseTime(RENEWED).build();
 
     try (Lease lease = client().multiLock(all, renewed).acquire()) {
       lease.renewAsync(LONG).toCompletableFuture().get(20, SECONDS);

@@ -66,7 +66,7 @@ public abstract class ObservationContract extends ContractKit {
 
   @Test
   void observer_isNotifiedWhenTheLeadersLeaseExpires() {
-    LockOptions fixed = LockOptions.builder().fixedLease(SHORT).build();
+    LockOptions fixed = options().fixedLease(SHORT).build();
     Recorder candidate = new Recorder();
     Candidacy candidacy = client().election(name, fixed).campaign(candidate);
     Lease term = CampaignContract.awaitTerm(candidate, 1);

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
 public abstract class ReadWriteContract extends ContractKit {
 
   private DistributedReadWriteLock readWriteLockOfAnotherClient() {
-    return client().readWriteLock(name);
+    return client().readWriteLock(name, HELD_FOR_AN_HOUR);
   }
 
   private static CompletableFuture<Lease> waiting(DistributedLock lock) {
@@ -93,7 +93,7 @@ public abstract class ReadWriteContract extends ContractKit {
 
   @Test
   void readWriteLock_isIndependentOfTheMutexWithTheSameName() throws Exception {
-    try (Lease mutex = client().lock(name).acquire();
+    try (Lease mutex = client().lock(name, HELD_FOR_AN_HOUR).acquire();
         Lease writer = readWriteLockOfAnotherClient().writeLock().acquire()) {
       assertThat(mutex.isHeld()).isTrue();
       assertThat(writer.isHeld()).isTrue();
@@ -120,12 +120,15 @@ public abstract class ReadWriteContract extends ContractKit {
   void reader_behindAQueuedReaderAndWriter_isGrantedAfterTheWriter() throws Exception {
     Lease first = readWriteLockOfAnotherClient().writeLock().acquire();
     LockClient mine = client();
-    CompletableFuture<Lease> reader = waiting(mine.readWriteLock(name).readLock());
+    CompletableFuture<Lease> reader =
+        waiting(mine.readWriteLock(name, HELD_FOR_AN_HOUR).readLock());
     awaitRequestsOf(mine);
-    CompletableFuture<Lease> writer = waiting(mine.readWriteLock(name).writeLock());
+    CompletableFuture<Lease> writer =
+        waiting(mine.readWriteLock(name, HELD_FOR_AN_HOUR).writeLock());
     awaitRequestsOf(mine);
     LockClient other = client();
-    CompletableFuture<Lease> later = waiting(other.readWriteLock(name).readLock());
+    CompletableFuture<Lease> later =
+        waiting(other.readWriteLock(name, HELD_FOR_AN_HOUR).readLock());
     awaitRequestsOf(other);
 
     first.release();
@@ -249,10 +252,11 @@ public abstract class ReadWriteContract extends ContractKit {
 
   @Test
   void writer_afterAReaderDied_isGrantedWhenItsLeaseExpires() throws Exception {
-    LockOptions fixed = LockOptions.builder().fixedLease(SHORT).build();
+    LockOptions fixed = options().fixedLease(SHORT).build();
     Lease dead = client().readWriteLock(name, fixed).readLock().acquire();
 
-    try (Lease writer = readWriteLockOfAnotherClient().writeLock().acquire()) {
+    try (Lease writer =
+        readWriteLockOfAnotherClient().writeLock().tryAcquire(EXPIRY_WAIT).orElseThrow()) {
       assertThat(writer.isHeld()).isTrue();
       assertThat(dead.state()).isEqualTo(LeaseState.LOST);
     }
@@ -260,7 +264,7 @@ public abstract class ReadWriteContract extends ContractKit {
 
   @Test
   void watchdog_renewsAReadersLease() throws Exception {
-    LockOptions renewed = LockOptions.builder().leaseTime(RENEWED).build();
+    LockOptions renewed = options().leaseTime(RENEWED).build();
 
     try (Lease reader = client().readWriteLock(name, renewed).readLock().acquire()) {
       awaitRenewal(reader);
@@ -335,7 +339,8 @@ public abstract class ReadWriteContract extends ContractKit {
   @Test
   void downgrade_ofAReadLeaseOrAnotherLocksLease_throws() throws Exception {
     DistributedReadWriteLock lock = readWriteLockOfAnotherClient();
-    Lease othersWriter = client().readWriteLock(name + ":other").writeLock().acquire();
+    Lease othersWriter =
+        client().readWriteLock(name + ":other", HELD_FOR_AN_HOUR).writeLock().acquire();
     Lease reader = lock.readLock().acquire();
 
     for (Lease wrong : List.of(reader, othersWriter)) {

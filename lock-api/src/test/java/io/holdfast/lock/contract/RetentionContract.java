@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 public abstract class RetentionContract extends ContractKit {
 
   private static final LockOptions RETAINED =
-      LockOptions.builder().retain(Duration.ofHours(1)).build();
+      HELD_FOR_AN_HOUR.toBuilder().retain(Duration.ofHours(1)).build();
 
   private DistributedLock retainedLockOfAnotherClient() {
     return lock(client(), name, RETAINED);

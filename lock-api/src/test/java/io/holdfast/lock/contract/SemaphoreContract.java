@@ -24,7 +24,7 @@ public abstract class SemaphoreContract extends ContractKit {
   private static final Duration SOON = Duration.ofSeconds(20);
 
   private DistributedSemaphore semaphoreOfAnotherClient(int capacity) {
-    return client().semaphore(name, capacity);
+    return client().semaphore(name, capacity, HELD_FOR_AN_HOUR);
   }
 
   /** Queues an acquisition, and waits until it is in the backend's queue. */
@@ -100,10 +100,11 @@ public abstract class SemaphoreContract extends ContractKit {
 
   @Test
   void permits_ofADeadHolder_areFreedWhenItsLeaseExpires() throws Exception {
-    LockOptions fixed = LockOptions.builder().fixedLease(SHORT).build();
+    LockOptions fixed = options().fixedLease(SHORT).build();
     Lease dead = client().semaphore(name, 2, fixed).permits(2).acquire();
 
-    try (Lease next = semaphoreOfAnotherClient(2).permits(2).acquire()) {
+    try (Lease next =
+        semaphoreOfAnotherClient(2).permits(2).tryAcquire(EXPIRY_WAIT).orElseThrow()) {
       assertThat(next.isHeld()).isTrue();
       assertThat(dead.state()).isEqualTo(LeaseState.LOST);
     }

@@ -38,7 +38,7 @@ public abstract class WaitingContract extends ContractKit {
   /** The lease is held for longer than the delay after which a handover by message is verified. */
   @Test
   void fixedLease_grantedToAWaiter_excludesOthersUntilItEnds() throws Exception {
-    LockOptions fixed = LockOptions.builder().fixedLease(LONG).build();
+    LockOptions fixed = options().fixedLease(LONG).build();
     DistributedLock waiting = lock(client(), name, fixed);
     Lease first = lockOfAnotherClient().acquire();
     CompletableFuture<Lease> waiter = waiting.acquireAsync().toCompletableFuture();
@@ -55,10 +55,10 @@ public abstract class WaitingContract extends ContractKit {
 
   @Test
   void acquire_afterTheHolderDied_isGrantedWhenItsLeaseExpires() throws Exception {
-    LockOptions fixed = LockOptions.builder().fixedLease(SHORT).build();
+    LockOptions fixed = options().fixedLease(SHORT).build();
     Lease dead = lock(clientForShortLeases(), name, fixed).acquire();
 
-    try (Lease next = lockOfAnotherClient().acquire()) {
+    try (Lease next = lockOfAnotherClient().tryAcquire(EXPIRY_WAIT).orElseThrow()) {
       assertThat(next.isHeld()).isTrue();
       assertThat(dead.state()).isEqualTo(LeaseState.LOST);
     }
