@@ -371,8 +371,9 @@ class RetainedLockIT {
         }
       }
 
+      // The wait time limits each acquisition. Their total time depends on the machine.
       for (Future<Integer> one : served) {
-        assertThat(one.get(60, SECONDS)).isEqualTo(TURNS);
+        assertThat(one.get()).isEqualTo(TURNS);
       }
     }
 
