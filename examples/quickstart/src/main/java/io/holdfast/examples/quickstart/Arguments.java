@@ -17,8 +17,8 @@ record Arguments(int workers, @Nullable String redisUri, boolean help) {
       """
       Usage: examples/run quickstart [--workers N] [--redis URI]
 
-      Several processes share one ledger file, in four acts: without a lock, with the lock, with
-      a holder that is killed, and with a holder that is paused for too long.
+      Several processes share one ledger file, in four scenarios: without a lock, with the lock,
+      with a holder that is killed, and with a holder that is paused for too long.
 
         --workers N   the number of processes, 2 to 64 (default 4)
         --redis URI   use this Redis instead of an embedded server:
@@ -26,8 +26,8 @@ record Arguments(int workers, @Nullable String redisUri, boolean help) {
                       or redis-sentinel://[password@]host[:port],...#masterName
         --help        show this text
 
-      Exit status: 0 if every promise held, 1 if one did not, 2 for invalid arguments or a Redis
-      that cannot be used.
+      Exit status: 0 if every scenario passed, 1 if one did not, 2 for invalid arguments or a
+      Redis that cannot be used.
       """;
 
   private static final int DEFAULT_WORKERS = 4;

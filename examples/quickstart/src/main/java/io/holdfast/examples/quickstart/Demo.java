@@ -3,22 +3,22 @@ package io.holdfast.examples.quickstart;
 import java.time.Duration;
 import java.util.List;
 
-/** Runs all acts in order with one pool of workers. */
+/** Runs all scenarios in order with one pool of workers. */
 final class Demo {
 
-  private static final List<Act> ACTS =
-      List.of(new WithoutLock(), new WithLock(), new HolderKilled(), new HolderStopped());
+  private static final List<Scenario> SCENARIOS =
+      List.of(new WithoutLock(), new WithLock(), new HolderKilled(), new HolderPaused());
 
   private final DemoContext initialContext;
   private final Report report = new Report();
-  private int held;
+  private int passed;
 
   Demo(DemoContext context) {
     this.initialContext = context;
   }
 
   /**
-   * Runs all acts. If one cannot be completed, the remaining ones are not run.
+   * Runs all scenarios. If one cannot be completed, the remaining ones are not run.
    *
    * @throws DemoFailedException if the workers cannot connect
    */
@@ -26,21 +26,21 @@ final class Demo {
     DemoContext context = adaptedContext();
     Plan plan = context.plan();
     boolean stopped = false;
-    for (int number = 1; number <= ACTS.size(); number++) {
-      Act act = ACTS.get(number - 1);
-      String title = number + " " + act.title();
-      Outcome outcome = Outcome.notShown("");
+    for (int number = 1; number <= SCENARIOS.size(); number++) {
+      Scenario scenario = SCENARIOS.get(number - 1);
+      String title = number + " " + scenario.title();
+      Outcome outcome = Outcome.skipped("");
       if (!stopped) {
-        context.progress().step("act " + title);
+        context.progress().step("scenario " + number + ": " + scenario.title());
         try {
-          outcome = act.run(context);
+          outcome = scenario.run(context);
         } catch (DemoFailedException e) {
           outcome = Outcome.of(false, String.valueOf(e.getMessage()));
           stopped = true;
         }
       }
-      held += outcome.verdict() == Outcome.Verdict.HELD ? 1 : 0;
-      report.add(title, act.promise(plan), outcome);
+      passed += outcome.verdict() == Outcome.Verdict.PASSED ? 1 : 0;
+      report.add(title, scenario.expected(plan), outcome);
     }
     context.progress().clear();
   }
@@ -59,11 +59,11 @@ final class Demo {
     return report.asText();
   }
 
-  int promises() {
-    return ACTS.size();
+  int scenarios() {
+    return SCENARIOS.size();
   }
 
-  int held() {
-    return held;
+  int passed() {
+    return passed;
   }
 }

@@ -3,7 +3,7 @@ package io.holdfast.examples.quickstart;
 import java.util.List;
 
 /**
- * The environment of an {@link Act}.
+ * The environment of a {@link Scenario}.
  *
  * @param plan the size of the demo
  * @param pool the worker processes
@@ -16,16 +16,16 @@ record DemoContext(Plan plan, WorkerPool pool, Progress progress) {
   }
 
   /** Sends the work to all workers and waits until all are done. */
-  BookingCount runAll(Work work) throws InterruptedException {
+  UpdateCount runAll(Work work) throws InterruptedException {
     List<WorkerProcess> all = pool.members();
     MessageLog log = log(work.rounds() * all.size());
     all.forEach(worker -> worker.send(work.asLine()));
     log.awaitDone(all.size());
-    return BookingCount.of(log, Ledger.at(pool.dir().resolve(work.ledger())));
+    return UpdateCount.of(log, Ledger.at(pool.dir().resolve(work.ledger())));
   }
 
-  /** Starts to collect messages, with that number of expected bookings. */
-  MessageLog log(int bookings) {
-    return new MessageLog(pool, progress, bookings);
+  /** Starts to collect messages, with that number of expected updates. */
+  MessageLog log(int updates) {
+    return new MessageLog(pool, progress, updates);
   }
 }

@@ -4,10 +4,10 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * Act 3: a worker that holds the lock is killed in the middle of a booking while all others wait.
- * Before that it holds the lock for longer than its lease time, renewed by its watchdog.
+ * Scenario 3: a worker that holds the lock is killed in the middle of an update while all others
+ * wait. Before that it holds the lock for longer than its lease time, renewed by its watchdog.
  */
-final class HolderKilled implements Act {
+final class HolderKilled implements Scenario {
 
   private static final int PAUSE_IN_ROUND = 3;
 
@@ -17,8 +17,8 @@ final class HolderKilled implements Act {
   }
 
   @Override
-  public String promise(Plan plan) {
-    return "alone while it lives;\nothers go on within a TTL\n(%s, and %s to notice)"
+  public String expected(Plan plan) {
+    return "the others wait, and get the\nlock when its lease expires\n(within %s, plus %s)"
         .formatted(Seconds.of(plan.leaseTime()), Seconds.of(plan.grace()));
   }
 
@@ -38,13 +38,14 @@ final class HolderKilled implements Act {
     Duration holdTime = plan.leaseTime().multipliedBy(5).dividedBy(4);
     context
         .progress()
-        .step("act 3: the holder works for " + Seconds.of(holdTime) + ", the others wait");
+        .step(
+            "scenario 3: the holder works for " + Seconds.of(holdTime) + " while the others wait");
     log.listen(holdTime);
-    boolean alone = log.all(WorkerMessage.Type.WROTE).size() == PAUSE_IN_ROUND - 1;
+    boolean othersWaited = log.all(WorkerMessage.Type.WROTE).size() == PAUSE_IN_ROUND - 1;
 
     long killedAt = System.nanoTime();
     context.pool().kill(holder);
-    context.progress().step("act 3: the holder is killed, its lease runs out");
+    context.progress().step("scenario 3: the holder is killed, and its lease expires");
     log.awaitDone(others.size());
     Duration recoveryTime =
         log.all(WorkerMessage.Type.WROTE).stream()
@@ -52,14 +53,14 @@ final class HolderKilled implements Act {
             .filter(after -> !after.isNegative())
             .findFirst()
             .orElse(plan.timeLimit()); // No other worker got the lock.
-    BookingCount count = BookingCount.of(log, ledger);
+    UpdateCount count = UpdateCount.of(log, ledger);
     return Outcome.of(
-        alone
+        othersWaited
             && recoveryTime.compareTo(plan.leaseTime().plus(plan.grace())) <= 0
             && count.isExact(),
-        "%s for %s, then kill -9;\nwent on after %s;\n%s"
+        "the others %s for %s;\ngot the lock %s after kill -9;\n%s"
             .formatted(
-                alone ? "alone" : "NOT ALONE",
+                othersWaited ? "waited" : "DID NOT WAIT",
                 Seconds.of(holdTime),
                 Seconds.of(recoveryTime),
                 count.describe()));

@@ -35,7 +35,7 @@ final class Ledger {
     return new Ledger(file);
   }
 
-  /** Creates a ledger without bookings. */
+  /** Creates a ledger without updates. */
   static Ledger create(Path file) {
     Ledger ledger = new Ledger(file);
     ledger.write(new Page(0, 0));

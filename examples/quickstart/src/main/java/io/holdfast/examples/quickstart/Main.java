@@ -7,6 +7,19 @@ import java.time.Duration;
 /** The quickstart's command line. */
 final class Main {
 
+  /** The code of {@link Worker}, without its options and its messages to the demo. */
+  static final String LOCKING_CODE =
+      """
+      LockClient locks = RedisLocks.builder().uri(uri).connect();
+      DistributedLock lock = locks.lock("ledger");
+
+      try (Lease lease = lock.acquire()) {
+        Page page = ledger.read();
+        lease.ensureHeld();
+        ledger.write(page.plusOne());
+      }
+      """;
+
   private final PrintStream out;
   private final PrintStream err;
 
@@ -50,9 +63,11 @@ final class Main {
       out.print(demo.table());
       out.println();
       out.printf(
-          "%d of %d promises held: %d processes on %s, in %s.%n",
-          demo.held(), demo.promises(), plan.workers(), redis.description(), Seconds.of(took));
-      return demo.held() == demo.promises() ? ExitStatus.SUCCESS : ExitStatus.FAILURE;
+          "%s of %s scenarios passed, with %s processes on %s, in %s.%n",
+          demo.passed(), demo.scenarios(), plan.workers(), redis.description(), Seconds.of(took));
+      out.printf("%nThe workers took the lock like this (see Worker.java):%n%n");
+      out.print(LOCKING_CODE.indent(4));
+      return demo.passed() == demo.scenarios() ? ExitStatus.SUCCESS : ExitStatus.FAILURE;
     } finally {
       progress.clear();
     }

@@ -4,18 +4,18 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/** All messages of the workers in an act, in order. */
+/** All messages of the workers in a scenario, in order. */
 final class MessageLog {
 
   private final WorkerPool pool;
   private final Progress progress;
-  private final int expectedBookings;
+  private final int expectedUpdates;
   private final List<Event> events = new ArrayList<>();
 
-  MessageLog(WorkerPool pool, Progress progress, int expectedBookings) {
+  MessageLog(WorkerPool pool, Progress progress, int expectedUpdates) {
     this.pool = pool;
     this.progress = progress;
-    this.expectedBookings = expectedBookings;
+    this.expectedUpdates = expectedUpdates;
   }
 
   /** Collects messages until one of that type arrives. */
@@ -56,7 +56,7 @@ final class MessageLog {
   private Event record(Event event) {
     events.add(event);
     if (event.is(WorkerMessage.Type.WROTE)) {
-      progress.count(all(WorkerMessage.Type.WROTE).size(), expectedBookings);
+      progress.count(all(WorkerMessage.Type.WROTE).size(), expectedUpdates);
     }
     return event;
   }

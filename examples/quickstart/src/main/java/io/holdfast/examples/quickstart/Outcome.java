@@ -1,18 +1,18 @@
 package io.holdfast.examples.quickstart;
 
 /**
- * The result of an act.
+ * The result of a scenario.
  *
- * @param seen what was observed, in short lines
- * @param verdict whether it is what was promised
+ * @param observed what was observed, in short lines
+ * @param verdict whether it is what was expected
  */
-record Outcome(String seen, Verdict verdict) {
+record Outcome(String observed, Verdict verdict) {
 
-  /** Whether a promise was kept. */
+  /** Whether a scenario had the expected result. */
   enum Verdict {
-    HELD("yes"),
-    BROKEN("NO"),
-    NOT_SHOWN("not shown");
+    PASSED("passed"),
+    FAILED("FAILED"),
+    SKIPPED("skipped");
 
     private final String word;
 
@@ -25,11 +25,11 @@ record Outcome(String seen, Verdict verdict) {
     }
   }
 
-  static Outcome of(boolean held, String seen) {
-    return new Outcome(seen, held ? Verdict.HELD : Verdict.BROKEN);
+  static Outcome of(boolean passed, String observed) {
+    return new Outcome(observed, passed ? Verdict.PASSED : Verdict.FAILED);
   }
 
-  static Outcome notShown(String why) {
-    return new Outcome(why, Verdict.NOT_SHOWN);
+  static Outcome skipped(String why) {
+    return new Outcome(why, Verdict.SKIPPED);
   }
 }

@@ -3,12 +3,12 @@ package io.holdfast.examples.quickstart;
 /**
  * The content of a {@link Ledger}.
  *
- * @param total the sum of all bookings
+ * @param total the sum of all updates
  * @param highestToken the highest fencing token that the ledger has seen
  */
 record Page(long total, long highestToken) {
 
-  /** Returns this page with one more booking. */
+  /** Returns this page with one more update. */
   Page plusOne() {
     return new Page(total + 1, highestToken);
   }

@@ -6,14 +6,14 @@ import java.time.Duration;
  * The size of the demo.
  *
  * @param workers the number of processes
- * @param bookings the approximate number of bookings of all workers in an act
+ * @param updates the approximate number of updates of all workers in a scenario
  * @param leaseTime how long a lease is valid without renewal (the TTL of the lock's key), in the
- *     acts that wait for its end
+ *     scenarios that wait for its end
  * @param grace the allowance for a busy machine to notice an expired TTL and to schedule the next
  *     process
  * @param timeLimit when the demo is aborted; only a very busy machine comes near it
  */
-record Plan(int workers, int bookings, Duration leaseTime, Duration grace, Duration timeLimit) {
+record Plan(int workers, int updates, Duration leaseTime, Duration grace, Duration timeLimit) {
 
   private static final int MIN_ROUNDS = 20;
 
@@ -24,7 +24,7 @@ record Plan(int workers, int bookings, Duration leaseTime, Duration grace, Durat
   }
 
   /**
-   * Adapts the number of bookings to the speed of the machine. On a busy machine each handover of
+   * Adapts the number of updates to the speed of the machine. On a busy machine each handover of
    * the lock waits several times for a processor; the start of the workers shows how long.
    *
    * @param start how long the workers took to start; one second for each is normal
@@ -34,16 +34,16 @@ record Plan(int workers, int bookings, Duration leaseTime, Duration grace, Durat
     if (start.compareTo(usual) <= 0) {
       return this;
     }
-    int fewer = Math.toIntExact(bookings * usual.toMillis() / start.toMillis());
+    int fewer = Math.toIntExact(updates * usual.toMillis() / start.toMillis());
     return new Plan(workers, fewer, leaseTime, grace, timeLimit);
   }
 
-  /** The number of bookings of each worker in an act where all of them run. */
+  /** The number of updates of each worker in a scenario where all of them run. */
   int rounds() {
-    return Math.max(MIN_ROUNDS, bookings / workers);
+    return Math.max(MIN_ROUNDS, updates / workers);
   }
 
-  /** The number of bookings of each worker in an act with a failing holder. */
+  /** The number of updates of each worker in a scenario with a failing holder. */
   int fewRounds() {
     return Math.max(MIN_ROUNDS / 4, rounds() / 10);
   }

@@ -20,7 +20,7 @@ final class RedisServer implements AutoCloseable {
   static RedisServer open(@Nullable String uri) {
     if (uri == null) {
       InMemoryRedis embedded = InMemoryRedis.start();
-      return new RedisServer(embedded.uri(), "the embedded server", embedded);
+      return new RedisServer(embedded.uri(), "an embedded Redis server", embedded);
     }
     return new RedisServer(uri, uri.replaceFirst("//.*@", "//"), null);
   }

@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** The table at the end: one row for each act, with cells of one or more lines. */
+/** The table at the end: one row for each scenario, with cells of one or more lines. */
 final class Report {
 
   private static final String GAP = "  ";
@@ -15,11 +15,11 @@ final class Report {
   private final List<List<String>> rows = new ArrayList<>();
 
   Report() {
-    rows.add(List.of("act", "promised", "seen", "held"));
+    rows.add(List.of("scenario", "expected", "observed", "result"));
   }
 
-  void add(String act, String promised, Outcome outcome) {
-    rows.add(List.of(act, promised, wrapped(outcome.seen()), outcome.verdict().text()));
+  void add(String scenario, String expected, Outcome outcome) {
+    rows.add(List.of(scenario, expected, wrapped(outcome.observed()), outcome.verdict().text()));
   }
 
   String asText() {

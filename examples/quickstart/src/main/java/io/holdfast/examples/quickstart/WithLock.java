@@ -2,8 +2,8 @@ package io.holdfast.examples.quickstart;
 
 import io.holdfast.lock.LockOptions;
 
-/** Act 2: the same as act 1, with the lock held during each booking. */
-final class WithLock implements Act {
+/** Scenario 2: the same as scenario 1, with the lock held during each update. */
+final class WithLock implements Scenario {
 
   @Override
   public String title() {
@@ -11,15 +11,15 @@ final class WithLock implements Act {
   }
 
   @Override
-  public String promise(Plan plan) {
-    return "no update gets lost";
+  public String expected(Plan plan) {
+    return "no update is lost";
   }
 
   @Override
   public Outcome run(DemoContext context) throws InterruptedException {
     Plan plan = context.plan();
     context.newLedger("with-lock");
-    BookingCount count =
+    UpdateCount count =
         context.runAll(
             new Work(
                 Work.Protection.LOCK,
@@ -27,7 +27,7 @@ final class WithLock implements Act {
                 plan.rounds(),
                 0,
                 LockOptions.DEFAULT_LEASE_TIME));
-    boolean allMade = count.made() == (long) plan.rounds() * plan.workers();
-    return Outcome.of(allMade && count.isExact(), count.describe());
+    boolean allWritten = count.written() == (long) plan.rounds() * plan.workers();
+    return Outcome.of(allWritten && count.isExact(), count.describe());
   }
 }

@@ -2,8 +2,8 @@ package io.holdfast.examples.quickstart;
 
 import io.holdfast.lock.LockOptions;
 
-/** Act 1: all workers change one file without a lock. */
-final class WithoutLock implements Act {
+/** Scenario 1: all workers change one file without a lock. */
+final class WithoutLock implements Scenario {
 
   private static final int MAX_ATTEMPTS = 4;
 
@@ -13,8 +13,8 @@ final class WithoutLock implements Act {
   }
 
   @Override
-  public String promise(Plan plan) {
-    return "updates get lost";
+  public String expected(Plan plan) {
+    return "some updates are lost";
   }
 
   @Override
@@ -22,7 +22,7 @@ final class WithoutLock implements Act {
     int rounds = context.plan().rounds();
     Outcome outcome = attempt(context, 1, rounds);
     // The workers collide only by chance, so a run without a collision is repeated.
-    for (int n = 2; n <= MAX_ATTEMPTS && outcome.verdict() != Outcome.Verdict.HELD; n++) {
+    for (int n = 2; n <= MAX_ATTEMPTS && outcome.verdict() != Outcome.Verdict.PASSED; n++) {
       rounds *= 2;
       outcome = attempt(context, n, rounds);
     }
@@ -33,9 +33,9 @@ final class WithoutLock implements Act {
       throws InterruptedException {
     String name = "no-lock-" + number;
     context.newLedger(name);
-    BookingCount count =
+    UpdateCount count =
         context.runAll(
             new Work(Work.Protection.NONE, name, rounds, 0, LockOptions.DEFAULT_LEASE_TIME));
-    return Outcome.of(count.kept() < count.made(), count.describe());
+    return Outcome.of(count.kept() < count.written(), count.describe());
   }
 }

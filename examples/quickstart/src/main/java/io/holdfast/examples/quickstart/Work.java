@@ -3,12 +3,12 @@ package io.holdfast.examples.quickstart;
 import java.time.Duration;
 
 /**
- * A task for a worker: book a number of times. Sent as one line.
+ * A task for a worker: update the ledger a number of times. Sent as one line.
  *
  * @param protection how the worker protects the ledger
  * @param ledger the ledger's file name
- * @param rounds the number of bookings
- * @param pauseIn the booking in which the worker waits for {@link #CONTINUE}, or 0 for none
+ * @param rounds the number of updates
+ * @param pauseIn the update in which the worker waits for {@link #CONTINUE}, or 0 for none
  * @param leaseTime the lease time of the lock, if one is used
  */
 record Work(Protection protection, String ledger, int rounds, int pauseIn, Duration leaseTime) {
@@ -20,9 +20,9 @@ record Work(Protection protection, String ledger, int rounds, int pauseIn, Durat
   enum Protection {
     /** No protection: reads, adds one, writes. */
     NONE,
-    /** Holds the lock during the booking. */
+    /** Holds the lock during the update. */
     LOCK,
-    /** Holds the lock during the booking, and passes its fencing token to the ledger. */
+    /** Holds the lock during the update, and passes its fencing token to the ledger. */
     LOCK_AND_FENCE
   }
 

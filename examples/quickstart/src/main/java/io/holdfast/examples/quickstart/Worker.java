@@ -28,7 +28,7 @@ final class Worker {
 
   /**
    * Longer than in a service: on a busy machine a JVM that has just started may be slow to connect,
-   * and no act needs a request to time out early.
+   * and no scenario needs a request to time out early.
    */
   private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(5);
 
@@ -128,7 +128,7 @@ final class Worker {
     }
   }
 
-  /** Waits in the middle of a booking and reports the state of its lease when it continues. */
+  /** Waits in the middle of an update and reports the state of its lease when it continues. */
   private void pause(Lease lease, Ledger ledger, long total) throws IOException {
     long token = lease.fencingToken();
     send(WorkerMessage.Type.HOLDING, Long.toString(token));

@@ -14,9 +14,9 @@ record WorkerMessage(Type type, String details) {
   enum Type {
     /** The worker is connected to Redis. */
     READY,
-    /** It made one booking; the fencing token, or 0 without a lock. */
+    /** It made one update; the fencing token, or 0 without a lock. */
     WROTE,
-    /** It holds the lock and waits in the middle of a booking; the fencing token. */
+    /** It holds the lock and waits in the middle of an update; the fencing token. */
     HOLDING,
     /** Its lease was lost; the reason. */
     LOST,
@@ -24,7 +24,7 @@ record WorkerMessage(Type type, String details) {
     REFUSED,
     /** It released a lease after waiting while it held it; the result of the release. */
     RELEASED,
-    /** It has made all its bookings. */
+    /** It has made all its updates. */
     DONE,
     /** It cannot continue; the reason. */
     FAILED,

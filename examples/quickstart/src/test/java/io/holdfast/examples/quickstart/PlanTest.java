@@ -15,12 +15,12 @@ class PlanTest {
   }
 
   @Test
-  void fitting_afterSlowStart_reducesBookingsInProportion() {
+  void fitting_afterSlowStart_reducesUpdatesInProportion() {
     assertThat(PLAN.fitting(Duration.ofSeconds(12)).rounds()).isEqualTo(50);
   }
 
   @Test
-  void fitting_afterVerySlowStart_keepsMinimumOfBookings() {
+  void fitting_afterVerySlowStart_keepsMinimumOfUpdates() {
     assertThat(PLAN.fitting(Duration.ofMinutes(1)).rounds()).isEqualTo(20);
   }
 }

@@ -19,13 +19,15 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** The complete demo with real worker processes and fewer bookings than by default. */
+/** The complete demo with real worker processes and fewer updates than by default. */
 @Timeout(value = 10, unit = TimeUnit.MINUTES) // Processes start slowly on a busy machine.
 class QuickstartIT {
 
   private static final Duration TIME_LIMIT = Duration.ofMinutes(5);
 
-  /** Its leases outlast a pause of two seconds, and it does not judge how soon the others go on. */
+  /**
+   * Its leases outlast a pause of two seconds, and it does not judge how soon the others continue.
+   */
   private static final Plan SMALL = new Plan(3, 300, Duration.ofSeconds(4), TIME_LIMIT, TIME_LIMIT);
 
   private static Demo run(String uri) throws InterruptedException {
@@ -42,11 +44,11 @@ class QuickstartIT {
   class Embedded {
 
     @Test
-    void play_keepsEveryPromise() throws InterruptedException {
+    void run_passesEveryScenario() throws InterruptedException {
       try (RedisServer server = RedisServer.open(null)) {
         Demo demo = run(server.uri());
 
-        assertThat(demo.held()).describedAs("%n%s", demo.table()).isEqualTo(demo.promises());
+        assertThat(demo.passed()).describedAs("%n%s", demo.table()).isEqualTo(demo.scenarios());
       }
     }
   }
@@ -76,10 +78,10 @@ class QuickstartIT {
     }
 
     @Test
-    void play_keepsEveryPromise() throws InterruptedException {
+    void run_passesEveryScenario() throws InterruptedException {
       Demo demo = run(uri("secret"));
 
-      assertThat(demo.held()).describedAs("%n%s", demo.table()).isEqualTo(demo.promises());
+      assertThat(demo.passed()).describedAs("%n%s", demo.table()).isEqualTo(demo.scenarios());
     }
 
     @Test

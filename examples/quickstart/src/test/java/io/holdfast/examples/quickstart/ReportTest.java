@@ -11,17 +11,17 @@ class ReportTest {
     Report report = new Report();
     report.add("1 no lock", "updates get lost", Outcome.of(true, "7 lost"));
     report.add("2 stop", "LOST;\nrefused", Outcome.of(false, "HELD;\naccepted"));
-    report.add("3 end", "it ends", Outcome.notShown("no time"));
+    report.add("3 end", "it ends", Outcome.skipped("no time"));
 
     assertThat(report.asText())
         .isEqualToNormalizingNewlines(
             """
-            act        promised          seen      held
-            ---------  ----------------  --------  ---------
-            1 no lock  updates get lost  7 lost    yes
-            2 stop     LOST;             HELD;     NO
+            scenario   expected          observed  result
+            ---------  ----------------  --------  -------
+            1 no lock  updates get lost  7 lost    passed
+            2 stop     LOST;             HELD;     FAILED
                        refused           accepted
-            3 end      it ends           no time   not shown
+            3 end      it ends           no time   skipped
             """);
   }
 
@@ -36,15 +36,15 @@ class ReportTest {
   @Test
   void asText_keepsLineBreaksOfACell() {
     Report report = new Report();
-    report.add("1", "it ends", Outcome.of(true, "went on after 1.5 s;\n47 made"));
+    report.add("1", "it ends", Outcome.of(true, "resumed after 1.5 s;\n47 updates"));
 
     assertThat(report.asText())
         .isEqualToNormalizingNewlines(
             """
-            act  promised  seen                  held
-            ---  --------  --------------------  ----
-            1    it ends   went on after 1.5 s;  yes
-                           47 made
+            scenario  expected  observed              result
+            --------  --------  --------------------  ------
+            1         it ends   resumed after 1.5 s;  passed
+                                47 updates
             """);
   }
 }

@@ -5,28 +5,28 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * Act 4: a worker that holds the lock is paused in the middle of a booking, as by a suspended
+ * Scenario 4: a worker that holds the lock is paused in the middle of an update, as by a suspended
  * machine, and continues after others have had the lock.
  */
-final class HolderStopped implements Act {
+final class HolderPaused implements Scenario {
 
   private static final int MIN_WORKERS = 2;
 
   @Override
   public String title() {
-    return "holder stopped";
+    return "holder paused";
   }
 
   @Override
-  public String promise(Plan plan) {
-    return "its lease says LOST;\nits stale token is rejected";
+  public String expected(Plan plan) {
+    return "the holder loses its lease;\nits late write is rejected";
   }
 
   @Override
   public Outcome run(DemoContext context) throws InterruptedException {
     Plan plan = context.plan();
     if (context.pool().members().size() < MIN_WORKERS) {
-      context.pool().startWorkers(1); // The one that act 3 killed is missing.
+      context.pool().startWorkers(1); // The one that scenario 3 killed is missing.
     }
     Ledger ledger = context.newLedger("stopped");
     Work work =
@@ -39,14 +39,14 @@ final class HolderStopped implements Act {
     log.await(WorkerMessage.Type.HOLDING);
     long stoppedAt = System.nanoTime();
     if (!holder.stop()) {
-      return Outcome.notShown("this system cannot stop a process (SIGSTOP)");
+      return Outcome.skipped("this system cannot pause a process (SIGSTOP)");
     }
-    context.progress().step("act 4: the holder is stopped, its lease runs out");
+    context.progress().step("scenario 4: the holder is paused, and its lease expires");
     others.forEach(other -> other.send(work.asLine()));
     log.awaitDone(others.size());
 
     Duration stopped = Duration.ofNanos(System.nanoTime() - stoppedAt);
-    context.progress().step("act 4: the holder goes on");
+    context.progress().step("scenario 4: the holder resumes and tries to write");
     holder.send(Work.CONTINUE);
     holder.resume();
     Event released = log.await(WorkerMessage.Type.RELEASED);
@@ -58,16 +58,16 @@ final class HolderStopped implements Act {
       MessageLog log, WorkerProcess holder, Event released, Duration stopped, Ledger ledger) {
     List<Event> lost = log.by(holder, WorkerMessage.Type.LOST);
     List<Event> rejected = log.by(holder, WorkerMessage.Type.REFUSED);
-    BookingCount count = BookingCount.of(log, ledger);
+    UpdateCount count = UpdateCount.of(log, ledger);
     boolean notReleased = !released.message().details().equals(ReleaseResult.RELEASED.name());
-    String state = lost.isEmpty() ? "HELD" : "LOST (" + lost.get(0).message().details() + ")";
+    String state = lost.isEmpty() ? "STILL HELD" : "lost";
     String write =
         rejected.isEmpty()
             ? "its late write was ACCEPTED"
-            : "token %s rejected,\nledger saw %s"
+            : "write rejected: its fencing token\n%s is older than\n%s"
                 .formatted((Object[]) rejected.get(0).message().words());
     return Outcome.of(
         !lost.isEmpty() && !rejected.isEmpty() && count.isExact() && notReleased,
-        "%s after %s of SIGSTOP;\n%s".formatted(state, Seconds.of(stopped), write));
+        "lease %s after a pause of %s;\n%s".formatted(state, Seconds.of(stopped), write));
   }
 }
