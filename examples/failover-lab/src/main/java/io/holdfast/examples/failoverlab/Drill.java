@@ -18,7 +18,7 @@ final class Drill {
   /** The maximum time for which two clients may hold a lock after that. */
   private static final Duration LONGEST_OVERLAP = Duration.ofSeconds(1);
 
-  private static final String ROW = "%-50s %11s %8s %9s %13s %8s %9s%n";
+  private static final String ROW = "%-52s %11s %8s %9s %13s %8s %9s%n";
 
   private final PrintStream out;
 
@@ -28,11 +28,12 @@ final class Drill {
 
   /** Returns whether Holdfast has satisfied all requirements. */
   boolean run() {
+    out.printf("%nFailovers on real redis-server processes. Each row takes about a minute.%n");
+    out.printf("  recovery:    seconds until a connected client can acquire locks again%n");
+    out.printf("  two holders: seconds during which two clients could hold the lock%n");
     out.printf(
-        "%nThe same on real redis-server processes: seconds until a client that was there%n");
-    out.printf("before has locks again, and for how long two clients could hold the lock.%n");
-    out.printf("Holdfast has a URI, or only the settings of Spring Data Redis.%n%n");
-    out.printf(ROW, "", "locks again", "", "", "two holders", "", "");
+        "  URI, Spring: Holdfast, configured with a URI or with Spring's Redis settings%n%n");
+    out.printf(ROW, "", "recovery", "", "", "two holders", "", "");
     out.printf(ROW, "event", "URI", "Spring", "Redisson", "URI", "Spring", "Redisson");
     List<String> missed = new ArrayList<>();
     int lostGrants = 0;
@@ -54,8 +55,10 @@ final class Drill {
         missed.add(event.title());
       }
     }
-    out.printf("%nGrants that replication had lost, which no client can know of: %d%n", lostGrants);
-    missed.forEach(title -> out.printf("Requirement missed: %s%n", title));
+    out.printf(
+        "%nLocks lost because they were not yet replicated (no client can detect this): %d%n",
+        lostGrants);
+    missed.forEach(title -> out.printf("Holdfast was too slow in this failover: %s%n", title));
     return missed.isEmpty();
   }
 

@@ -11,7 +11,7 @@ import java.util.stream.IntStream;
 
 /** The failovers, which run on real servers while clients use the deployment. */
 enum Event {
-  ROLE_SWAP("roles swap behind one address, connections stay") {
+  ROLE_SWAP("roles swap behind one address, connections stay open") {
     @Override
     Outcome play(Library library) {
       try (RedisProcess master = RedisProcess.start();

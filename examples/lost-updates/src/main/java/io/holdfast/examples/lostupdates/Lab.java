@@ -92,7 +92,7 @@ final class Lab implements AutoCloseable {
     for (int i = 0; System.nanoTime() - deadline < 0; i++) {
       Fault fault = FAULTS.get(i % FAULTS.size());
       events.add(new Event(fault, Instant.now()));
-      out.println(fault);
+      out.println("Fault: " + fault);
       cause(fault);
       restoreRedissonCounters();
       Thread.sleep(RECOVERY.toMillis() + random.nextInt(1_000));

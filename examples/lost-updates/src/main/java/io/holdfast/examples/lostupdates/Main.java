@@ -25,7 +25,7 @@ final class Main {
       lease. Counts the updates that were lost. Needs redis-server and PostgreSQL.
 
         --minutes N      how long, 1 to 1440; default 3
-        --planted-bugs   also fences without the claim, and without the comparison: both must lose updates
+        --planted-bugs   also runs two broken versions of fencing, which must both lose updates
         --out FILE       where the page with the first lost updates goes; default lost-updates.html
 
       Exit status: 0 if Holdfast with fencing has lost nothing, and everything that must lose
@@ -64,11 +64,16 @@ final class Main {
       out.print(USAGE);
       return ExitStatus.SUCCESS;
     }
+    out.printf(
+        "Starting PostgreSQL, Redis and the workers. Faults then follow for %s min.%n",
+        time.toMinutes());
     try (Lab lab = new Lab(setups, out)) {
       List<Lab.Result> results = lab.run(time);
       print(results);
       Files.writeString(page, Page.of(results, lab.events()));
-      out.printf("%nThe first lost update of each lock: %s%n", page.toAbsolutePath().toUri());
+      out.printf(
+          "%nThis page shows the first lost update of each lock: %s%n",
+          page.toAbsolutePath().toUri());
       return isAsExpected(results) ? ExitStatus.SUCCESS : ExitStatus.FAILURE;
     } catch (SQLException e) {
       throw new IllegalStateException(e);
@@ -79,7 +84,9 @@ final class Main {
 
   private void print(List<Lab.Result> results) {
     out.println();
-    out.println("| | transfers | refused | **lost updates** | longest standstill |");
+    out.println(
+        "| | transfers | refused by the database | **lost updates** | longest time without a"
+            + " transfer |");
     out.println("|---|--:|--:|--:|--:|");
     for (Lab.Result result : results) {
       out.printf(

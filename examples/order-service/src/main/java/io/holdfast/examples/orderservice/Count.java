@@ -59,7 +59,7 @@ record Count(
     StringBuilder table = new StringBuilder();
     table.append(
         String.format(
-            "%n%-12s%12s%12s%12s%12s%n", "article", "delivered", "sold", "left", "wrong"));
+            "%n%-12s%12s%12s%12s%12s%n", "article", "delivered", "sold", "left", "mismatch"));
     for (Warehouse.Article one : articles) {
       table.append(
           String.format(
@@ -76,10 +76,10 @@ record Count(
     table.append(
         String.format(
             "%-46s%s%n",
-            "%d ticks, %d reports:".formatted(ticks.size(), reports.size()),
+            "%d job periods, %d reports:".formatted(ticks.size(), reports.size()),
             hasOneReportPerTick()
-                ? "one for each tick"
-                : "NOT ONE FOR EACH TICK, at most " + most));
+                ? "one for each period"
+                : "NOT ONE FOR EACH PERIOD, at most " + most));
     return table.toString();
   }
 }

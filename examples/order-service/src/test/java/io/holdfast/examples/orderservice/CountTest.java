@@ -17,7 +17,7 @@ class CountTest {
     Count count = count(new Warehouse.Article("tea", 10, 3, 7), List.of(1L, 2L), List.of(2L, 1L));
 
     assertThat(count.isCorrect()).isTrue();
-    assertThat(count.table()).contains("nothing oversold", "one for each tick");
+    assertThat(count.table()).contains("nothing oversold", "one for each period");
   }
 
   @Test
@@ -33,7 +33,7 @@ class CountTest {
     Count count = count(new Warehouse.Article("tea", 10, 3, 7), List.of(1L), List.of(1L, 1L));
 
     assertThat(count.isCorrect()).isFalse();
-    assertThat(count.table()).contains("NOT ONE FOR EACH TICK, at most 2");
+    assertThat(count.table()).contains("NOT ONE FOR EACH PERIOD, at most 2");
   }
 
   @Test

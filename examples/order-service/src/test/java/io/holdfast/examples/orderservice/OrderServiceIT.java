@@ -74,7 +74,7 @@ class OrderServiceIT {
         }
 
         assertThat(run.status()).describedAs("%s%n%s", run.err(), run.out()).isZero();
-        assertThat(run.out()).contains("nothing oversold", "in 2 processes", "one for each tick");
+        assertThat(run.out()).contains("nothing oversold", "in 2 processes", "one for each period");
       }
     }
   }
@@ -119,7 +119,7 @@ class OrderServiceIT {
     }
 
     boolean hasOnlyMissedATick() {
-      return out.contains("nothing oversold") && out.contains("NOT ONE FOR EACH TICK");
+      return out.contains("nothing oversold") && out.contains("NOT ONE FOR EACH PERIOD");
     }
 
     String lastError() {

@@ -32,7 +32,7 @@ record Arguments(
         --clients N   the number of clients that write, 1 to 64 (default 8)
         --seconds N   how long they write before the server is killed, 1 to 60 (default 3)
         --keys N      how many keys are read at a start, in thousands, 1 to 5000 (default 1000)
-        --act N       runs only that act, 1 to 4
+        --act N       runs only that experiment, 1 to 4
         --chart FILE  also writes the figures as an SVG chart
         --help        show this text
 
@@ -61,7 +61,7 @@ record Arguments(
             .read(args);
     if (act[0] != 0 && chart[0] != null) {
       throw new IllegalArgumentException(
-          "--chart needs all acts and cannot be combined with --act");
+          "--chart needs all experiments and cannot be combined with --act");
     }
     return new Arguments(
         clients[0], Duration.ofSeconds(seconds[0]), thousands[0] * 1_000, act[0], chart[0], help);

@@ -81,9 +81,9 @@ final class Lab {
 
   private List<Loss> losses() throws InterruptedException {
     out.printf(
-        "1. %d clients write for %d s, then kill -9.%n%n",
+        "1. %d clients write for %d s, and then the server is killed (kill -9).%n%n",
         arguments.clients(), arguments.time().toSeconds());
-    out.printf("   %-18s%14s%12s%14s%12s%n", "policy", "acknowledged", "gone", "restart", "files");
+    out.printf("   %-18s%14s%12s%14s%12s%n", "policy", "acknowledged", "lost", "restart", "files");
     List<Loss> losses = new ArrayList<>();
     for (Policy policy : Policy.values()) {
       Loss loss = Loss.of(policy, directory(), arguments);
@@ -100,8 +100,9 @@ final class Lab {
   }
 
   private List<Recovery> recoveries() throws InterruptedException {
-    out.printf("%n2. %d keys are read again; medians of three starts.%n%n", arguments.keys());
-    out.printf("   %-18s%s%12s%n", "form", HEADINGS, "files");
+    out.printf(
+        "%n2. Time to load %d keys at startup (median of three starts).%n%n", arguments.keys());
+    out.printf("   %-18s%s%12s%n", "format", HEADINGS, "files");
     Recovery.Starts empty = Recovery.Starts.of(directory(), Recovery.Form.RDB);
     List<Recovery> recoveries = new ArrayList<>();
     for (Recovery.Form form : Recovery.Form.values()) {
@@ -133,14 +134,16 @@ final class Lab {
   }
 
   private Map<Policy, Boolean> locks() throws InterruptedException {
-    out.printf("%n4. A client takes a lock for 30 s; kill -9, restart; a second client asks.%n%n");
+    out.printf(
+        "%n4. A client takes a lock for 30 s. The server is killed and restarted,%n   and a second"
+            + " client tries to take the lock.%n%n");
     Map<Policy, Boolean> locks = new EnumMap<>(Policy.class);
     for (Policy policy : Policy.values()) {
       boolean second = LockTest.isGrantedTwice(policy, directory());
       locks.put(policy, second);
       out.printf(
           "   %-18s%s%n",
-          policy.title(), second ? "LETS A SECOND CLIENT IN" : "the lock is still taken");
+          policy.title(), second ? "TWO CLIENTS HOLD THE LOCK" : "the lock is still held");
     }
     return locks;
   }

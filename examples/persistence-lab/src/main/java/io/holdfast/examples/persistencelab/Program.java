@@ -9,7 +9,7 @@ import java.util.stream.Stream;
 
 /** A server program. Both accept the same directives. */
 enum Program {
-  THIS("this server") {
+  THIS("test server") {
     @Override
     List<String> command() {
       // A heap for a million keys from the start, so that resizing does not distort the

@@ -32,7 +32,7 @@ class ArgumentsTest {
   @Test
   void parse_chartWithOneAct_isRejected() {
     assertThatThrownBy(() -> Arguments.parse("--act", "3", "--chart", "c.svg"))
-        .hasMessage("--chart needs all acts and cannot be combined with --act");
+        .hasMessage("--chart needs all experiments and cannot be combined with --act");
   }
 
   @Test

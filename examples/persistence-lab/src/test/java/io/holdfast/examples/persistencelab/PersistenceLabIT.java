@@ -60,8 +60,8 @@ class PersistenceLabIT {
 
     assertThat(status).describedAs(output()).isZero();
     assertThat(output())
-        .containsPattern("nothing +LETS A SECOND CLIENT IN")
-        .containsPattern("AOF, always +the lock is still taken");
+        .containsPattern("nothing +TWO CLIENTS HOLD THE LOCK")
+        .containsPattern("AOF, always +the lock is still held");
     assertThat(chart).content().startsWith("<svg");
   }
 
@@ -92,8 +92,8 @@ class PersistenceLabIT {
   void run_actWithLocks_reportsWhichPolicyKeepsThem() throws InterruptedException {
     assertThat(lab().run("--act", "4")).describedAs(output()).isZero();
     assertThat(output())
-        .containsPattern("nothing +LETS A SECOND CLIENT IN")
-        .containsPattern("AOF, always +the lock is still taken");
+        .containsPattern("nothing +TWO CLIENTS HOLD THE LOCK")
+        .containsPattern("AOF, always +the lock is still held");
   }
 
   @Test

@@ -50,6 +50,11 @@ final class Main {
   }
 
   private int demo(List<Master> masters, int workerCount) throws InterruptedException {
+    out.printf(
+        "%s workers compete for one lock while %s Redis masters fail, one after the other.%n"
+            + "A worker needs the votes of a majority. A restarted master does not vote until%n"
+            + "all leases that it may have lost have expired.%n%n",
+        workerCount, masters.size());
     OverlapDetector detector = new OverlapDetector();
     StatusLine statusLine = new StatusLine(err, Boolean.getBoolean("examples.terminal"));
     try (Workers workers =
@@ -64,12 +69,13 @@ final class Main {
 
   private void report(
       List<Demo.Row> rows, Workers workers, OverlapDetector detector, int workerCount) {
-    out.printf("%n%-8s%-26s%20s%22s%n", "master", "fault", "grants meanwhile", "votes again after");
     out.printf(
-        "%-8s%-26s%20s%22s%n", "------", "-----------------------", "-".repeat(16), "-".repeat(17));
+        "%n%-8s%-26s%21s%22s%n", "master", "fault", "acquired during fault", "votes again after");
+    out.printf(
+        "%-8s%-26s%21s%22s%n", "------", "-----------------------", "-".repeat(21), "-".repeat(17));
     for (Demo.Row row : rows) {
       out.printf(
-          "%-8s%-26s%20d%22s%n",
+          "%-8s%-26s%21d%22s%n",
           row.master(),
           row.fault(),
           row.grantsDuringFault(),
@@ -78,13 +84,13 @@ final class Main {
               : StatusLine.seconds(row.votesAgainAfter()));
     }
     out.printf(
-        "%n%d grants to %d workers: %s, %s; %d failed acquisitions.%n",
+        "%nThe lock was acquired %s times by %s workers:%n%s, %s; %s failed acquisitions.%n",
         detector.grants(),
         workerCount,
         detector.overlaps() == 0 ? "always exclusive" : detector.overlaps() + " OVERLAPPING LEASES",
         detector.nonIncreasingTokens() == 0
             ? "every fencing token higher than the one before"
-            : detector.nonIncreasingTokens() + " FENCING TOKENS DID NOT RISE",
+            : detector.nonIncreasingTokens() + " FENCING TOKENS DID NOT INCREASE",
         workers.failedAcquisitions());
   }
 }

@@ -34,7 +34,7 @@ final class StatusLine {
     }
     shown = states;
     String line =
-        "[%6s] %s  | %d of %d vote, %d grants"
+        "[%6s] %s  | %d of %d vote, %d acquisitions"
             .formatted(
                 seconds(Duration.ofNanos(System.nanoTime() - startedAt)),
                 nodes(status),

@@ -66,7 +66,7 @@ record Program(
           """
           Kills the master that a lock is on before the lock was replicated; Sentinels promote a
           replica, and a second client gets the lock. Then the same with WAIT, with RedLock and with
-          fencing. All of it happens in virtual time and is drawn on one page. Then plays failovers
+          fencing. All of it happens in virtual time and is drawn on one page. Then causes failovers
           on real redis-server processes, which takes a few minutes, and compares with Redisson.
           """,
           "the results match docs/operations.md",

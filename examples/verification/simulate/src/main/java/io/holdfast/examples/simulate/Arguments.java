@@ -11,10 +11,11 @@ final class Arguments {
              examples/run simulate --replay S [--beyond | --one-server | --serverless]
 
       Runs the production code of the quorum lock in virtual time: four clients contend for one
-      lock on five masters, while twenty things go wrong. Every grant is checked against true time. Each schedule is derived from its seed.
+      lock on five masters, and every grant is checked against the simulation's clock. A schedule
+      is one such run with twenty random faults, which are derived from its seed.
 
         --schedules N   how many schedules (default 10000)
-        --seed S        the seed of the first; the others count on from it (default: random)
+        --seed S        the first of the consecutive seeds (default: random)
         --replay S      runs a single schedule, and prints its events
         --beyond        with wall clocks that jump, which no lease can survive: counts overlaps and
                         the writes that the resource rejects by their fencing token

@@ -133,7 +133,7 @@ final class Judge {
             .mapToLong(other -> other.want().kind().permits())
             .sum();
     if (held + kind.permits() > kind.capacity()) {
-      overlap("%s was granted a permit that there is not".formatted(grant.client()));
+      overlap("%s was granted more permits than were available".formatted(grant.client()));
     }
   }
 
@@ -149,14 +149,15 @@ final class Judge {
   void unreported(String client) {
     violate(
         Violation.Invariant.LOSS_IS_REPORTED,
-        "%s was not told that its lease was lost while it worked".formatted(client));
+        "%s was not notified that its lease was lost while it worked".formatted(client));
   }
 
   /** Work under a lease ended with a loss, although the server had the lock until then. */
   void reportedInVain(String client, Throwable failure) {
     violate(
         Violation.Invariant.LOSS_IS_REPORTED,
-        "%s was told of a loss that was none: %s".formatted(client, failure.getMessage()));
+        "%s was notified of a loss that did not happen: %s"
+            .formatted(client, failure.getMessage()));
   }
 
   private void overlap(String detail) {
@@ -222,7 +223,8 @@ final class Judge {
     if (isWell && !grant.isFixed() && !isDeleted) {
       violate(
           Violation.Invariant.NO_LEASE_GIVEN_UP,
-          "%s lost its lease when all was well: %s".formatted(grant.client(), loss.reason()));
+          "%s lost its lease after all faults had ended: %s"
+              .formatted(grant.client(), loss.reason()));
     }
   }
 
@@ -232,17 +234,17 @@ final class Judge {
     if (schedule.kind() == Schedule.Kind.SLOW && cause instanceof LockUnavailableException) {
       violate(
           Violation.Invariant.MAJORITY_SUFFICES,
-          "%s was told: %s".formatted(client, cause.getMessage()));
+          "%s failed with: %s".formatted(client, cause.getMessage()));
     }
     if (schedule.isOverload() && cause instanceof LockUnavailableException) {
       violate(
           Violation.Invariant.OVERLOAD_ONLY_DELAYS,
-          "%s was told: %s".formatted(client, cause.getMessage()));
+          "%s failed with: %s".formatted(client, cause.getMessage()));
     }
     if (schedule.kind() == Schedule.Kind.MINORITY && failure instanceof LockUnavailableException) {
       violate(
           Violation.Invariant.MINORITY_COSTS_NOTHING,
-          "%s was told: %s".formatted(client, failure.getMessage()));
+          "%s failed with: %s".formatted(client, failure.getMessage()));
     }
   }
 
@@ -414,7 +416,7 @@ final class Judge {
     if (grant.isBelieved()) {
       violate(
           Violation.Invariant.LOSS_IS_NOTICED_EARLY,
-          "%s still believes to hold %s, which was deleted %d ms ago"
+          "%s still has a valid lease of %s, which was deleted %d ms ago"
               .formatted(grant.client(), grant.want(), NOTICED_WITHIN_NANOS / 1_000_000));
     }
   }

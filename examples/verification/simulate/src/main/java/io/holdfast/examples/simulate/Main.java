@@ -40,12 +40,15 @@ final class Main {
   }
 
   private int simulate(Arguments arguments) {
-    out.printf("%d schedules from seed %d%n", arguments.schedules(), arguments.seed());
+    out.printf(
+        "Simulating %s schedules from seed %s. A schedule is one run with random faults.%n",
+        arguments.schedules(), arguments.seed());
     Simulation simulation =
         new Simulation(arguments.seed(), arguments.schedules(), arguments::schedule);
     Simulation.Total total = simulation.run(Runtime.getRuntime().availableProcessors(), false);
     report(total);
     if (total.failedSeeds().isEmpty()) {
+      out.printf("%nNo guarantee was violated.%n");
       return ExitStatus.SUCCESS;
     }
     shrink(arguments.schedule(total.failedSeeds().get(0)), arguments);
@@ -55,13 +58,13 @@ final class Main {
   private void report(Simulation.Total total) {
     out.printf(
         Locale.ROOT,
-        "%.0f schedules a second and core, %d leases granted, %d late writes refused by their"
-            + " token%n%nfaults%n",
+        "%.0f schedules per second per core, %d leases granted, %d writes rejected for a stale"
+            + " fencing token%n%ninjected faults%n",
         total.schedulesPerCpuSecond(),
         total.granted(),
         total.refusedWrites());
     total.faults().forEach((kind, count) -> out.printf("  %-24s%10d%n", kind, count));
-    out.printf("%nviolations%n");
+    out.printf("%nviolations of each guarantee%n");
     for (Violation.Invariant invariant : Violation.Invariant.values()) {
       out.printf(
           "  %-24s%10d%n",
@@ -70,7 +73,9 @@ final class Main {
     }
     if (total.expectedOverlaps() > 0) {
       out.printf(
-          "%noverlaps that faults beyond the bounds explain: %d%n", total.expectedOverlaps());
+          "%nOverlapping leases after a clock jump, a forced release or a deleted lock: %s%nThese"
+              + " are not violations, because no lock can stay exclusive after such a fault.%n",
+          total.expectedOverlaps());
     }
     out.printf("%ndigest %016x%n", total.digest());
   }
@@ -83,7 +88,7 @@ final class Main {
         failing.seed(), least.faults().size(), failing.faults().size());
     new World(least, true).run().trace().lines().forEach(out::println);
     out.printf(
-        "%nThe whole of it: examples/run simulate --replay %d%s%n",
+        "%nTo replay it with all faults: examples/run simulate --replay %d%s%n",
         failing.seed(), arguments.kind());
   }
 
@@ -95,7 +100,7 @@ final class Main {
     Verdict verdict = new World(schedule, true).run();
     verdict.trace().lines().forEach(out::println);
     out.printf(
-        "%d leases granted, %d promises broken, digest %016x%n",
+        "%d leases granted, %d violations, digest %016x%n",
         verdict.granted(), verdict.violations().size(), verdict.trace().digest());
     return verdict.violations().isEmpty() ? ExitStatus.SUCCESS : ExitStatus.FAILURE;
   }
