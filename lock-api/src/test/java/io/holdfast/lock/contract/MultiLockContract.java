@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
+import java.util.concurrent.locks.Lock;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -207,5 +208,31 @@ public abstract class MultiLockContract extends ContractKit {
           .isInstanceOf(IllegalArgumentException.class)
           .hasMessageStartingWith("names must be 1..1000 different ones");
     }
+  }
+
+  @Test
+  void multiLock_afterTheCallerRefillsItsList_locksTheOriginalNames() throws Exception {
+    List<String> names = new ArrayList<>(List.of(first, second));
+    DistributedLock lock = client().multiLock(names, HELD_FOR_AN_HOUR);
+    names.set(1, third);
+
+    try (Lease lease = lock.acquire()) {
+      assertThat(lease.parts()).extracting(Lease::lockName).containsExactly(first, second);
+    }
+  }
+
+  @Test
+  void unlock_afterTheCallerClearsItsList_freesEveryMutex() throws Exception {
+    List<String> names = new ArrayList<>(List.of(first, second));
+    Lock lock = client().multiLock(names, HELD_FOR_AN_HOUR).asLock();
+
+    lock.lock();
+    try {
+      names.clear();
+    } finally {
+      lock.unlock();
+    }
+
+    assertFree(first, second);
   }
 }

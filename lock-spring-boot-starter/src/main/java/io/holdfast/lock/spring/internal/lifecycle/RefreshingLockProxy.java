@@ -13,6 +13,9 @@ import io.holdfast.lock.spi.BackendException;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collection;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -49,8 +52,18 @@ public final class RefreshingLockProxy implements InvocationHandler {
       Supplier<?> origin, Method factoryMethod, @Nullable Object[] arguments, String lockName) {
     this.origin = origin;
     this.factoryMethod = factoryMethod;
-    this.arguments = arguments;
+    this.arguments =
+        arguments == null
+            ? new Object[0]
+            : Arrays.stream(arguments).map(RefreshingLockProxy::snapshot).toArray();
     this.lockName = lockName;
+  }
+
+  /**
+   * Copies the names of a multi-lock, which the caller may change. Other arguments are immutable.
+   */
+  private static @Nullable Object snapshot(@Nullable Object argument) {
+    return argument instanceof Collection<?> names ? new ArrayList<>(names) : argument;
   }
 
   /**

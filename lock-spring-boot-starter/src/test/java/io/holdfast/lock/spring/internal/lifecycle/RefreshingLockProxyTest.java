@@ -3,11 +3,13 @@ package io.holdfast.lock.spring.internal.lifecycle;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.lock.LockClient;
+import io.holdfast.lock.LockOptions;
 import io.holdfast.lock.redis.RedisLocks;
 import io.holdfast.server.embedded.InMemoryRedis;
 import java.lang.reflect.Method;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -25,6 +27,19 @@ class RefreshingLockProxyTest {
   @MethodSource("factoryMethods")
   void everythingThatAClientReturns_isRefreshed(Method method) {
     assertThat(RefreshingLockProxy.TYPES).contains(method.getReturnType());
+  }
+
+  /** A new parameter type that is mutable needs a copy, as a collection does. */
+  @Test
+  void argumentsThatAProxyKeeps_areImmutableOrCollections() {
+    Stream<Class<?>> parameters =
+        Stream.concat(Stream.of(LockClient.class), RefreshingLockProxy.TYPES.stream())
+            .flatMap(type -> Arrays.stream(type.getMethods()))
+            .filter(method -> RefreshingLockProxy.TYPES.contains(method.getReturnType()))
+            .flatMap(method -> Arrays.stream(method.getParameterTypes()));
+
+    assertThat(parameters)
+        .containsOnly(String.class, int.class, Duration.class, LockOptions.class, Collection.class);
   }
 
   /** Kotlin's {@code withLock} relies on that to detect a coroutine that would wait for itself. */
