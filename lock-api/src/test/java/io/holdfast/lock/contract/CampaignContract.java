@@ -36,6 +36,11 @@ public abstract class CampaignContract extends ContractKit {
     }
   }
 
+  /** Returns whether a leader whose {@code elected} callback throws keeps its term. */
+  protected boolean keepsTermOfFailedLeader() {
+    return false;
+  }
+
   static Lease awaitTerm(Recorder candidate, int term) {
     await().until(() -> candidate.terms.size() >= term);
     return candidate.terms.get(term - 1);
@@ -127,9 +132,10 @@ public abstract class CampaignContract extends ContractKit {
   }
 
   @Test
-  void candidate_throwsWhenElected_endsItsTermAndCampaignsAgain() {
+  void candidate_throwsWhenElected_campaignsAgainUnlessItKeepsItsTerm() {
     Recorder recorder = new Recorder();
-    try (ExpectedErrors errors = ExpectedErrors.with(name)) {
+    try (ExpectedErrors errors =
+        ExpectedErrors.with(keepsTermOfFailedLeader() ? "a candidate in an election" : name)) {
       Candidacy candidacy =
           election(client())
               .campaign(
@@ -138,7 +144,8 @@ public abstract class CampaignContract extends ContractKit {
                     throw new AssertionError("thrown by the candidate");
                   });
 
-      errors.await(2, "A callback of a candidate");
+      errors.await(keepsTermOfFailedLeader() ? 1 : 2, "A callback of a candidate");
+      assertThat(recorder.terms.get(0).isHeld()).isEqualTo(keepsTermOfFailedLeader());
       candidacy.resign();
       assertThat(recorder.terms.get(0).isHeld()).isFalse();
     }
