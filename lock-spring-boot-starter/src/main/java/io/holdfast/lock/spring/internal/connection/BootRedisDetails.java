@@ -75,14 +75,14 @@ public final class BootRedisDetails {
 
   /** Returns whether Spring Boot has created the connection factory, for Jedis or Lettuce. */
   static boolean hasFactoryOf(String library, ConfigurableListableBeanFactory beans) {
-    String bean = "redisConnectionFactory";
-    String declaring =
-        beans.containsBeanDefinition(bean)
-            ? beans.getBeanDefinition(bean).getFactoryBeanName()
-            : null;
-    return declaring != null
-        && declaring.startsWith("org.springframework.boot.")
-        && declaring.endsWith("." + library + "ConnectionConfiguration");
+    return Stream.of("redisConnectionFactory", "redisConnectionFactoryVirtualThreads")
+        .filter(beans::containsBeanDefinition)
+        .map(bean -> beans.getBeanDefinition(bean).getFactoryBeanName())
+        .anyMatch(
+            declaring ->
+                declaring != null
+                    && declaring.startsWith("org.springframework.boot.")
+                    && declaring.endsWith("." + library + "ConnectionConfiguration"));
   }
 
   private static boolean isAnySet(Binder properties, String prefix, String... names) {
