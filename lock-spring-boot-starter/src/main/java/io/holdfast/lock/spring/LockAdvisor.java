@@ -58,7 +58,7 @@ public final class LockAdvisor extends AbstractPointcutAdvisor {
         new LockOperationSource(
             new LockAnnotationParser(beans, settings),
             LockDeclarationException::new,
-            UnlockedWork.batchKeyWarning(mistakes::obtain));
+            UnlockedWork.suspectKeyWarning(mistakes::obtain));
     this.pointcut = new LockPointcut(operations);
     CallLocker locker =
         new CallLocker(

@@ -86,6 +86,7 @@ sealed interface KeyPart {
         if (argument instanceof OpPlus) {
           stable(content.toString(), content, this, context);
         }
+        SuspectKey.checkValueClass(content, this, context.method());
         values.add(content);
       }
       return List.of(digest(values, this, context));
@@ -124,11 +125,12 @@ sealed interface KeyPart {
 
   private static List<String> textsOf(
       @Nullable Object value, KeyPart part, KeyEvaluationContext context) {
+    SuspectKey.check(
+        value instanceof Optional<?> optional ? optional.orElse(null) : value,
+        part,
+        context.method());
     Object content = contentOf(value);
     if (!(content instanceof Collection<?> several)) {
-      if (content instanceof Iterable<?> items) {
-        BatchKey.check(items, part, context.method());
-      }
       return List.of(text(content, part, context));
     }
     List<String> texts = new ArrayList<>(several.size());

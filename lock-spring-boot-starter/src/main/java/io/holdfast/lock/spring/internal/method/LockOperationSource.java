@@ -22,17 +22,17 @@ public final class LockOperationSource {
 
   private final LockAnnotationParser parser;
   private final LockedMethod.ExceptionFactory exceptions;
-  private final Consumer<BatchKey> batchKeys;
+  private final Consumer<SuspectKey> suspectKeys;
   private final ConcurrentHashMap<MethodClassKey, Optional<LockOperation>> operations =
       new ConcurrentHashMap<>();
 
   public LockOperationSource(
       LockAnnotationParser parser,
       LockedMethod.ExceptionFactory exceptions,
-      Consumer<BatchKey> batchKeys) {
+      Consumer<SuspectKey> suspectKeys) {
     this.parser = parser;
     this.exceptions = exceptions;
-    this.batchKeys = batchKeys;
+    this.suspectKeys = suspectKeys;
   }
 
   /**
@@ -66,7 +66,7 @@ public final class LockOperationSource {
     List<DistributedLock> declared = LockAnnotations.of(specific, method, userType);
     return declared.isEmpty()
         ? null
-        : parser.parse(new LockedMethod(userType, specific, exceptions, batchKeys), declared);
+        : parser.parse(new LockedMethod(userType, specific, exceptions, suspectKeys), declared);
   }
 
   /**

@@ -24,10 +24,10 @@ import org.springframework.util.ClassUtils;
  * @param type the bean's class
  * @param method the most specific method, not a bridge method
  * @param exceptions creates the exceptions for its problems
- * @param batchKeys receives each value of a key that names one lock for a whole batch
+ * @param suspectKeys receives each value of a key that probably names the wrong locks
  */
 public record LockedMethod(
-    Class<?> type, Method method, ExceptionFactory exceptions, Consumer<BatchKey> batchKeys) {
+    Class<?> type, Method method, ExceptionFactory exceptions, Consumer<SuspectKey> suspectKeys) {
 
   /** The constructor of {@link LockDeclarationException}, which is not public. */
   @FunctionalInterface

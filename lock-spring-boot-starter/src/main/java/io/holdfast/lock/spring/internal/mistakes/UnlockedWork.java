@@ -1,8 +1,9 @@
 package io.holdfast.lock.spring.internal.mistakes;
 
-import io.holdfast.lock.spring.internal.method.BatchKey;
 import io.holdfast.lock.spring.internal.method.LockedMethod;
+import io.holdfast.lock.spring.internal.method.SuspectKey;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
@@ -44,24 +45,48 @@ public final class UnlockedWork {
   }
 
   /**
-   * Returns a consumer that warns of keys that name one lock for a whole batch. It builds the
-   * message only once for each method, because every call with such a key is reported.
+   * Returns a consumer that warns of keys that probably name the wrong locks. It builds the message
+   * only once for each method and kind, because every call with such a key is reported.
    */
-  public static Consumer<BatchKey> batchKeyWarning(Supplier<Mistakes> mistakes) {
-    Set<LockedMethod> warned = ConcurrentHashMap.newKeySet();
+  public static Consumer<SuspectKey> suspectKeyWarning(Supplier<Mistakes> mistakes) {
+    Set<Map.Entry<LockedMethod, SuspectKey.Kind>> warned = ConcurrentHashMap.newKeySet();
     return key -> {
-      if (warned.add(key.method())) {
-        warnOf(key, mistakes.get());
+      if (warned.add(Map.entry(key.method(), key.kind()))) {
+        mistakes.get().warn(findingOf(key));
       }
     };
   }
 
-  private static void warnOf(BatchKey key, Mistakes mistakes) {
-    String items = key.part().substring(0, key.part().length() - 1) + "." + key.property();
-    String problem =
-        "%s of the lock key of %s is a %s, whose whole text names one lock, so calls that share an item do not exclude each other"
-            .formatted(key.part(), key.method(), key.type().getSimpleName());
-    String fix = "Lock each item, as in %s} or %s.![id]}".formatted(items, items);
-    mistakes.warn(new Finding("batch-as-key", key.method().toString(), problem, fix));
+  private static Finding findingOf(SuspectKey key) {
+    String place = key.method().toString();
+    String expression = key.part().substring("#{".length(), key.part().length() - 1);
+    String value = "%s of the lock key of %s".formatted(key.part(), place);
+    String type = key.type().getSimpleName();
+    return switch (key.kind()) {
+      case BATCH ->
+          new Finding(
+              "batch-as-key",
+              place,
+              "%s is a %s, whose whole text names one lock, so calls that share an item do not exclude each other"
+                  .formatted(value, type),
+              "Lock each item, as in #{%1$s} or #{%1$s.![id]}"
+                  .formatted(expression + "." + key.property()));
+      case ARRAY ->
+          new Finding(
+              "array-as-key",
+              place,
+              "%s has a %s, of which each element names a lock, so calls with different values exclude each other"
+                  .formatted(value, type),
+              "Write #{#digest(%s)} for one lock. In a collection, convert each array to a string"
+                  .formatted(expression));
+      case VALUE_CLASS ->
+          new Finding(
+              "value-class-as-key",
+              place,
+              "%1$s uses the toString() of the value class %2$s, but a parameter of type %2$s uses the value inside, so calls for the same value may not exclude each other"
+                  .formatted(value, type),
+              "Use the property '%1$s' in the key, or add this to %2$s: override fun toString() = %1$s.toString()"
+                  .formatted(key.property(), type));
+    };
   }
 }

@@ -3,8 +3,8 @@ package io.holdfast.lock.spring.internal.mistakes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.lock.spring.MistakePolicy;
-import io.holdfast.lock.spring.internal.method.BatchKey;
 import io.holdfast.lock.spring.internal.method.LockedMethod;
+import io.holdfast.lock.spring.internal.method.SuspectKey;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
@@ -14,11 +14,11 @@ import org.springframework.util.ClassUtils;
 class UnlockedWorkTest {
 
   @Test
-  void batchKeyWarning_forRepeatedCalls_createsOneFindingForEachMethod() {
+  void suspectKeyWarning_forRepeatedCalls_createsOneFindingForEachMethod() {
     Mistakes mistakes = new Mistakes(MistakePolicy.WARN, List.of());
     AtomicInteger reports = new AtomicInteger();
-    Consumer<BatchKey> warning =
-        UnlockedWork.batchKeyWarning(
+    Consumer<SuspectKey> warning =
+        UnlockedWork.suspectKeyWarning(
             () -> {
               reports.incrementAndGet();
               return mistakes;
@@ -31,7 +31,8 @@ class UnlockedWorkTest {
               ClassUtils.getMethod(Thread.class, name, new Class<?>[0]),
               null,
               warning);
-      warning.accept(new BatchKey(method, "#{#page}", Iterable.class, "content"));
+      warning.accept(
+          new SuspectKey(method, SuspectKey.Kind.BATCH, "#{#page}", Iterable.class, "content"));
     }
 
     assertThat(reports).hasValue(2);
