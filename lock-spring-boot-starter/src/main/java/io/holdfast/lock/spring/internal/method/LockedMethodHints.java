@@ -41,7 +41,7 @@ public final class LockedMethodHints implements ReflectiveProcessor {
             .registerReflectionHints(hints, method.getGenericParameterTypes());
       }
       for (Method candidate : type.getDeclaredMethods()) {
-        if (candidate.getName().equals(declared.fallback())) {
+        if (FallbackMethod.hasName(candidate, declared.fallback())) {
           hints.registerMethod(candidate, ExecutableMode.INVOKE);
         }
       }
