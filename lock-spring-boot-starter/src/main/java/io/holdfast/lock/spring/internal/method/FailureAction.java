@@ -45,7 +45,7 @@ interface FailureAction {
   }
 
   private static FailureAction skip(LockedMethod locked) {
-    Class<?> type = locked.method().getReturnType();
+    Class<?> type = locked.returnType();
     if (!ExecutionModel.canBeEmpty(type)) {
       throw locked.invalid(
           "it returns %s, which has no empty value for a skipped call".formatted(type),
@@ -53,7 +53,7 @@ interface FailureAction {
     }
     return (call, proxy, failure) -> {
       LOG.debug("Skipped {}: {}", locked, failure.getMessage()); // It names lock and holder.
-      return ExecutionModel.empty(call.method().getReturnType());
+      return ExecutionModel.empty(type);
     };
   }
 

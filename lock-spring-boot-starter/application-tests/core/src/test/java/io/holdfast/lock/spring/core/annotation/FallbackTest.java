@@ -10,6 +10,7 @@ import io.holdfast.lock.spring.HeldLock;
 import io.holdfast.lock.spring.OnFailure;
 import io.holdfast.lock.spring.core.LockFixture;
 import io.holdfast.lock.spring.core.transaction.TransactionTest;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.slf4j.LoggerFactory;
@@ -62,6 +63,30 @@ class FallbackTest extends LockFixture {
 
     @DistributedLock(name = "account", waitTime = "0s", onFailure = OnFailure.SKIP)
     public void report() {}
+  }
+
+  /** Leaves its return type to a subclass. */
+  static class Template<R> {
+
+    @DistributedLock(name = "account", waitTime = "0s", onFailure = OnFailure.SKIP)
+    public R run(R result) {
+      return result;
+    }
+  }
+
+  static class Lookup extends Template<Optional<String>> {}
+
+  @Test
+  void skippedCall_withAnInheritedGenericReturnType_returnsAnEmptyResult() {
+    application()
+        .withBean(Lookup.class)
+        .run(
+            context -> {
+              try (Lease elsewhere = holdElsewhere("account")) {
+                assertThat(elsewhere.isHeld()).isTrue();
+                assertThat(context.getBean(Lookup.class).run(Optional.of("ran"))).isEmpty();
+              }
+            });
   }
 
   @Test
