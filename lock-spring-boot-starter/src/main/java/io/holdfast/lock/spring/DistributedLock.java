@@ -113,6 +113,12 @@ public @interface DistributedLock {
   /** The number of concurrent holders for {@link LockKind#PERMIT}; otherwise 1. */
   int permits() default 1;
 
+  /**
+   * The number of {@link #permits()} as text, usually a placeholder such as {@code
+   * ${geocoder.limit}}. The value is read once, at startup. Set only one of the two attributes.
+   */
+  String permitsString() default "";
+
   /** How long a call may wait for the lock; {@code 0s} means a single attempt. */
   String waitTime() default "";
 

@@ -91,7 +91,7 @@ public final class LockAnnotationParser {
         text("client", declared.client(), locked),
         new LockNameResolver(names, locked, beans),
         declared.kind(),
-        declared.permits(),
+        permits(declared, locked),
         options,
         minHold,
         declared.releaseOnException(),
@@ -210,7 +210,8 @@ public final class LockAnnotationParser {
 
   private static void requireConsistent(
       DistributedLock declared, List<LockNameResolver.Source> names, LockedMethod locked) {
-    if (declared.kind() != LockKind.PERMIT && declared.permits() != 1) {
+    if (declared.kind() != LockKind.PERMIT
+        && (declared.permits() != 1 || !declared.permitsString().isEmpty())) {
       throw locked.invalid(
           "it sets permits, but its kind is not PERMIT", "Set kind = LockKind.PERMIT");
     }
@@ -229,9 +230,27 @@ public final class LockAnnotationParser {
           "it sets retain, but its kind is %s".formatted(declared.kind()),
           "Only a MUTEX can be retained; remove retain");
     }
-    if (declared.permits() < 1) {
+  }
+
+  private int permits(DistributedLock declared, LockedMethod locked) {
+    int permits = declared.permits();
+    if (!declared.permitsString().isEmpty()) {
+      if (permits != 1) {
+        throw locked.invalid("it sets both permits and permitsString", "Remove one of them");
+      }
+      String text = text("permitsString", declared.permitsString(), locked);
+      try {
+        permits = Integer.parseInt(text.strip());
+      } catch (NumberFormatException e) {
+        throw locked.invalid(
+            "its permitsString '%s' is not an int".formatted(text),
+            "Use a whole number such as 5, or a ${...} placeholder with such a value");
+      }
+    }
+    if (permits < 1) {
       throw locked.invalid("its permits are less than 1", "Use at least 1");
     }
+    return permits;
   }
 
   private boolean fenced(
