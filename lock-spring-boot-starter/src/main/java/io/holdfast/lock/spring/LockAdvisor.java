@@ -12,15 +12,18 @@ import io.holdfast.lock.spring.internal.method.LockOperation;
 import io.holdfast.lock.spring.internal.method.LockOperationSource;
 import io.holdfast.lock.spring.internal.mistakes.Mistakes;
 import io.holdfast.lock.spring.internal.mistakes.UnlockedWork;
+import io.holdfast.lock.spring.internal.settings.TestLocks;
 import java.io.Serial;
 import java.lang.reflect.Method;
 import java.util.List;
 import java.util.function.Supplier;
 import org.aopalliance.aop.Advice;
+import org.jspecify.annotations.Nullable;
 import org.springframework.aop.ClassFilter;
 import org.springframework.aop.Pointcut;
 import org.springframework.aop.support.AbstractPointcutAdvisor;
 import org.springframework.aop.support.StaticMethodMatcherPointcut;
+import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.config.ConfigurableBeanFactory;
 import org.springframework.util.function.SingletonSupplier;
 
@@ -63,8 +66,7 @@ public final class LockAdvisor extends AbstractPointcutAdvisor {
     CallLocker locker =
         new CallLocker(
             settings::client, calls.registry(), new TransactionPolicy(settings::insideTransaction));
-    FencedCalls fenced =
-        new FencedCalls(() -> beans.getBeanProvider(FencedCalls.Databases.class).getIfAvailable());
+    FencedCalls fenced = new FencedCalls(() -> databasesOf(beans));
     this.advice =
         new LockInterceptor(
             operations, locker, fenced, mistakes::obtain, LockInterruptedException::new);
@@ -88,6 +90,13 @@ public final class LockAdvisor extends AbstractPointcutAdvisor {
       ActiveCalls calls,
       Supplier<InsideTransaction> policy) {
     this(beans, new SingleClientSettings(beans, client, defaults, policy), calls);
+  }
+
+  /** A test slice with no-op locks has no fencing, and needs no warning about that. */
+  private static FencedCalls.@Nullable Databases databasesOf(BeanFactory beans) {
+    FencedCalls.Databases found =
+        beans.getBeanProvider(FencedCalls.Databases.class).getIfAvailable();
+    return found == null && TestLocks.of(beans) == TestLocks.NO_OP ? call -> {} : found;
   }
 
   private record SingleClientSettings(

@@ -5,6 +5,7 @@ import io.holdfast.lock.spring.fencing.FencedMethods.FencedMethod;
 import io.holdfast.lock.spring.internal.call.FencedCall;
 import io.holdfast.lock.spring.internal.call.FencedCalls;
 import io.holdfast.lock.spring.internal.mistakes.Mistakes;
+import io.holdfast.lock.spring.internal.settings.TestLocks;
 import io.holdfast.lock.spring.internal.transaction.OpenConnections;
 import io.holdfast.lock.spring.internal.transaction.TransactionRecord;
 import java.util.ArrayList;
@@ -22,6 +23,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.beans.BeansException;
+import org.springframework.beans.factory.BeanFactoryUtils;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.transaction.TransactionManager;
@@ -36,7 +38,7 @@ final class FencingVerification implements SmartInitializingSingleton, FencedCal
 
   private enum Phase {
     STARTING,
-    /** The start has found no fenced method, and has left the databases alone. */
+    /** The start has found nothing to fence, and has left the databases alone. */
     STARTED,
     PREPARED
   }
@@ -196,6 +198,13 @@ final class FencingVerification implements SmartInitializingSingleton, FencedCal
   }
 
   private void prepareDatabases(List<FencedMethod> fenced) {
+    if (TestLocks.of(beans) != TestLocks.NONE
+        && BeanFactoryUtils.beanNamesForTypeIncludingAncestors(beans, DataSource.class).length
+            == 0) {
+      LOG.info("This test has no DataSource, so nothing checks the fencing tokens of {}", fenced);
+      phase = Phase.STARTED;
+      return;
+    }
     if (tokensAreOff) {
       throw new LockSetupException(
           "%s is fenced, but the quorum gives no fencing tokens.".formatted(fenced.get(0)),

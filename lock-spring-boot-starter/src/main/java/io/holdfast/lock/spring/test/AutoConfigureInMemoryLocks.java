@@ -18,7 +18,8 @@ import org.springframework.test.context.TestPropertySource;
  * With a test slice, the annotation also adds the lock client.
  *
  * <p>In a {@code @Transactional} test, a fenced method can join a transaction that has already
- * executed statements, on any database. That transaction does not check the method's token.
+ * executed statements, on any database. That transaction does not check the method's token. In a
+ * test without a {@code DataSource}, such as a web slice, a fenced method only takes its lock.
  */
 @Target(ElementType.TYPE)
 @Retention(RetentionPolicy.RUNTIME)

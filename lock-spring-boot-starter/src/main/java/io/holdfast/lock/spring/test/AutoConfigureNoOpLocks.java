@@ -17,7 +17,8 @@ import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
  * <p>Works with {@code @SpringBootTest} and with test slices.
  *
  * <p>In a {@code @Transactional} test, a fenced method can join a transaction that has already
- * executed statements, on any database. That transaction does not check the method's token.
+ * executed statements, on any database. That transaction does not check the method's token. In a
+ * test without a {@code DataSource}, such as a web slice, a fenced method only takes its lock.
  */
 @Target(ElementType.TYPE)
 @Retention(RetentionPolicy.RUNTIME)

@@ -5,6 +5,7 @@ import io.holdfast.lock.LockOptions;
 import io.holdfast.lock.engine.DefaultLockClient;
 import io.holdfast.lock.engine.SystemRuntime;
 import io.holdfast.lock.spring.autoconfigure.LockAutoConfiguration;
+import io.holdfast.lock.spring.internal.settings.TestLocks;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Primary;
@@ -18,5 +19,11 @@ class NoOpLockAutoConfiguration {
   LockClient noOpLockClient() {
     return DefaultLockClient.create(
         new NoOpLockBackend(), LockOptions.defaults(), SystemRuntime.start("no-op"));
+  }
+
+  @Bean
+  @Primary
+  TestLocks holdfastNoOpLocks() {
+    return TestLocks.NO_OP;
   }
 }
