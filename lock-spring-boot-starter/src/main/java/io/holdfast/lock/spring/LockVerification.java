@@ -10,6 +10,7 @@ import io.holdfast.lock.spring.internal.method.LockedMethod;
 import io.holdfast.lock.spring.internal.mistakes.CacheCheck;
 import io.holdfast.lock.spring.internal.mistakes.LifecycleCallbacks;
 import io.holdfast.lock.spring.internal.mistakes.StartupChecks;
+import io.holdfast.lock.spring.internal.settings.TestLocks;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.util.Arrays;
@@ -143,7 +144,8 @@ public final class LockVerification
     verified = true;
     types.clear();
     proxies.clear();
-    if (!operations.isEmpty()) {
+    // These settings only matter for the next holder, and no-op locks exclude nobody.
+    if (!operations.isEmpty() && TestLocks.of(beans) != TestLocks.NO_OP) {
       warnOfOpenInView();
       caches.start(advisor.mistakes());
     }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.lock.spring.DistributedLock;
 import io.holdfast.lock.spring.core.LockFixture;
+import io.holdfast.lock.spring.test.AutoConfigureNoOpLocks;
 import java.util.Collections;
 import java.util.List;
 import java.util.function.Supplier;
@@ -55,6 +56,9 @@ class RedisCacheTest extends LockFixture {
       return CacheManager.class;
     }
   }
+
+  @AutoConfigureNoOpLocks
+  static class NoOpLocks {}
 
   record CacheUser(CacheManager manager) {}
 
@@ -180,6 +184,17 @@ class RedisCacheTest extends LockFixture {
             .withBean(CacheManager.class, RedisCacheTest::redisCache)
             .withPropertyValues(
                 "holdfast.lock.accepted-mistakes=background-cache-writes:RedisCacheManager"));
+
+    assertThat(warnings(log)).isZero();
+  }
+
+  @Test
+  void noOpLocks_causeNoWarning(CapturedOutput log) {
+    start(
+        new ApplicationContextRunner()
+            .withUserConfiguration(NoOpLocks.class)
+            .withBean(Service.class)
+            .withBean(CacheManager.class, RedisCacheTest::redisCache));
 
     assertThat(warnings(log)).isZero();
   }
