@@ -16,9 +16,12 @@ import org.springframework.core.annotation.AliasFor;
  * a time runs for each lock name.
  *
  * <pre>{@code
- * @DistributedLock(name = "order", key = "#{#order.id}")
- * public void ship(Order order) { ... }
+ * @DistributedLock(name = "order", key = "#{#orderId}")
+ * public void ship(String orderId) { ... }
  * }</pre>
+ *
+ * <p>Pass an ID, and load the data in the method. An object that the caller has loaded before the
+ * lock may be outdated.
  *
  * <p>The lock is acquired before the method's transaction begins and released after the transaction
  * has ended. If the method returns a {@link java.util.concurrent.CompletionStage}, a {@code Mono},
@@ -31,9 +34,10 @@ import org.springframework.core.annotation.AliasFor;
  * <p>On a class, the annotation applies to each public method that is not annotated itself, except
  * the methods of {@link Object}. The annotation can also be used as a meta-annotation, and can be
  * repeated: a call then acquires either the locks of all annotations or no lock. Invalid
- * declarations fail at startup: a misspelt key, a method that cannot be intercepted, a bean that
- * has no proxy. A call from within the same object bypasses the proxy and takes no lock. A warning
- * at startup names such calls: see docs/mistakes.md.
+ * declarations fail at startup: a misspelt key, a final or private method, a bean that has no
+ * proxy. A call from within the same object bypasses the proxy and takes no lock, and so does a
+ * lifecycle callback such as {@code @PostConstruct}. A warning at startup names such calls: see
+ * docs/mistakes.md.
  *
  * <p>Text attributes may contain {@code ${...}} placeholders. Durations are written {@code 10s},
  * {@code 500ms} or {@code PT10S}; if empty, the value of {@code holdfast.lock.*} applies.
@@ -52,7 +56,19 @@ import org.springframework.core.annotation.AliasFor;
  *       long the lock is held. Plain values and a {@code CompletableFuture} are supported. The call
  *       fails for any other asynchronous result, such as a {@code Mono}, so declare that type.
  *   <li>A nested call reuses a lock only if both calls use the same {@code LockClient}. The lock is
- *       released when the last of these calls has ended.
+ *       released when the last of these calls has ended. {@link #minHold()} does not reject a
+ *       nested call. A {@code WRITE} lock inside a {@code READ} lock is rejected, because locks
+ *       cannot be upgraded.
+ *   <li>An interrupt during the wait causes a {@link LockInterruptedException}, unless the method
+ *       declares {@code InterruptedException}.
+ *   <li>Method security runs first, so a caller without permission never waits for the lock.
+ *       Resilience4j and spring-retry retry while the lock is held, and even a hit of
+ *       {@code @Cacheable} takes the lock.
+ *   <li>With {@code io.micrometer:context-propagation}, a reactive method sees its subscriber's
+ *       registered thread-local values, such as the MDC. To see them in the method's operators too,
+ *       set {@code spring.reactor.context-propagation=auto}.
+ *   <li>The proxies of Spring Boot 3.2.0 cannot call a {@code suspend} function that has a value
+ *       class as a parameter.
  *   <li>On a {@code @Scheduled} method, the annotation only prevents overlapping runs; see {@link
  *       DistributedJob}. During an outage or a shutdown, Spring logs a {@code
  *       LockUnavailableException} for each run, unless {@link #onUnavailable()} is {@code SKIP}. A
@@ -61,6 +77,55 @@ import org.springframework.core.annotation.AliasFor;
  *       is shorter.
  *   <li>In a child context, locked beans use the keys, handlers and properties of their own
  *       context, and the client of the parent context.
+ * </ul>
+ *
+ * <h2>Unsupported return types</h2>
+ *
+ * <p>These types are rejected at startup, because the end of their work cannot be detected:
+ *
+ * <ul>
+ *   <li>{@code Stream}, {@code Sequence} and cursors. Return a collection instead.
+ *   <li>{@code Future}, {@code Supplier} and {@code Runnable}. Return a {@code CompletableFuture}
+ *       or the value instead.
+ *   <li>The asynchronous types of Spring MVC outside a controller.
+ *   <li>Asynchronous work inside another result, such as {@code ResponseEntity<Flux<T>>}.
+ * </ul>
+ *
+ * <p>The asynchronous types of other libraries cause a warning at startup, and the lock is released
+ * when the method returns. Examples are Scala's {@code Future}, Kotlin's {@code Job}, gRPC's {@code
+ * StreamObserver}, and the types of Vert.x and RxJava 2.
+ *
+ * <h2>Cancelled reactive calls</h2>
+ *
+ * <p>The lock stays held for a transaction that began within the call: by {@code @Transactional},
+ * also on a method that the call uses, or by a {@code TransactionalOperator}. After {@link
+ * #leaseTime()} or 30 seconds, whichever is longer, the lock is released with a warning.
+ *
+ * <ul>
+ *   <li>If the method itself is {@code @Transactional} and has not executed a statement, the
+ *       release takes at most 100 ms.
+ *   <li>Spring may never report the end of a transaction that is cancelled during an inner {@code
+ *       REQUIRES_NEW} transaction, or just after a {@code BEGIN} that the method's body has sent.
+ *       The lock then stays held up to the limit.
+ *   <li>The next reactive call in the same process waits for the release, even with a wait time of
+ *       zero: up to 500 ms for the method, and up to 5 seconds for a transaction. That call can
+ *       still be refused if a timeout fires on another thread just as the earlier call subscribes,
+ *       or just as the caller's own transaction begins to commit.
+ * </ul>
+ *
+ * <h2>Concurrent calls in a reactive transaction</h2>
+ *
+ * <p>Calls for the same exclusive lock run one after the other: see docs/async.md.
+ *
+ * <ul>
+ *   <li>If a call does not get the lock, identical calls that waited for that attempt fail too.
+ *   <li>{@code READ} calls share one lease and run concurrently. Up to {@link #permits()} calls for
+ *       a semaphore run concurrently, and reuse a permit that the transaction already holds.
+ *   <li>A call starts beside a running {@code Flux} whose subscriber has requested no value for one
+ *       to two seconds. If the call is made after the first value, a pause of 10 ms is enough.
+ *   <li>A call that is made while the transaction holds the lock starts beside the running call
+ *       after 30 seconds. A call that is made earlier waits for 10 minutes, and then fails with a
+ *       {@code LockTimeoutException}, as do the calls that wait behind it.
  * </ul>
  */
 @Target({ElementType.METHOD, ElementType.TYPE})
@@ -89,15 +154,28 @@ public @interface DistributedLock {
    * collection or an array make a multi-lock: either all locks are acquired, or none. A value must
    * not be null, and an object must override {@code toString()}.
    *
+   * <p>An {@code Optional} is unwrapped. A collection can be combined with other values: {@code
+   * #{#shop}/#{#articles}} might lock both {@code berlin/tea} and {@code berlin/salt}. A call fails
+   * with an {@code IllegalArgumentException} if a value is null, blank or an empty collection,
+   * because unrelated calls would share one lock.
+   *
+   * <p>Parameter names require the compiler option {@code -parameters}, which Spring Boot's parent
+   * POM and Gradle plugin set.
+   *
    * <p>{@code #root} is the bean. Unless the bean has properties with these names, {@code
    * #root.method}, {@code #root.methodName}, {@code #root.targetClass} and {@code #root.args}
    * describe the call, as for {@code @Cacheable}. {@code #{#digest(#a, #b)}} is the SHA-256 hash of
    * the given values, which yields a single key for values of any length and for collections.
-   * {@code #{#root.args}} is the digest of all arguments, which may be null.
+   * {@code #{#root.args}} is the digest of all arguments, which may be null. In a digest, a
+   * collection may be empty, and may contain null or blank elements. A digest cannot be part of a
+   * larger expression, so combine it with other values like this: {@code #{#id}:#{#digest(#text)}}.
    *
    * <p>A value is also rejected if the text contains the default {@code toString()} of another
    * object, such as {@code com.example.Order@1b6d3586}. A {@code String} argument is accepted even
    * if the argument looks like such text.
+   *
+   * <p>A boxed Kotlin value class causes a warning if its text differs from the text of its value.
+   * There is no warning if the expression itself converts the object to text, as {@code +} does.
    */
   String[] key() default {};
 
@@ -169,7 +247,8 @@ public @interface DistributedLock {
    * io.holdfast.lock.LockException}, and the same return type.
    *
    * <p>The fallback is called through the proxy, so the fallback's own {@code @Transactional}
-   * applies unless the fallback is private.
+   * applies unless the fallback is private. The fallback of a {@code suspend} function is a {@code
+   * suspend} function too, and runs in the caller's coroutine context.
    */
   String fallback() default "";
 
@@ -191,6 +270,23 @@ public @interface DistributedLock {
    *
    * <p>The lease can still be lost between the check and the commit. Only {@link #fenced()} covers
    * that. If the attribute is left out, {@code holdfast.lock.fail-on-loss} applies.
+   *
+   * <ul>
+   *   <li>If the call commits nothing, the call or its {@code CompletionStage} fails when it ends.
+   *   <li>A transaction that writes rolls back even if it is declared {@code readOnly}. A caller's
+   *       {@code readOnly} transaction that continues after the method has returned rolls back only
+   *       if the method declares a read-write transaction and the driver permits writes.
+   *   <li>A {@code readOnly} transaction that begins after the loss, as in a {@code catch} block,
+   *       commits if PostgreSQL, MySQL or MariaDB confirms that it is read-only. Otherwise, and
+   *       with a lazy connection, the transaction returns its result but rolls back, which skips
+   *       {@code afterCommit} callbacks and detaches JPA entities. In a publisher, coroutine or
+   *       Spring MVC task, that rollback throws.
+   *   <li>A transaction manager that is not a bean rolls back if Holdfast can find the manager, in
+   *       a {@code TransactionTemplate} bean or in a field of the locked bean. Otherwise the
+   *       transaction commits, and the exception says that the work may be committed.
+   *   <li>A reactive commit that was already sent is not undone.
+   *   <li>For an asynchronous result of Spring MVC, only the commits of its task are checked.
+   * </ul>
    */
   boolean[] failOnLoss() default {};
 

@@ -8,7 +8,8 @@ public enum OnFailure {
   THROW,
   /**
    * The call returns an empty result: {@code null}, an empty {@code Optional}, {@code Mono} or
-   * {@code Flux}.
+   * {@code Flux}. A future or Mutiny's {@code Uni} completes with {@code null}. RxJava's {@code
+   * Single} cannot be empty, and fails with a {@code NoSuchElementException}.
    */
   SKIP,
   /**

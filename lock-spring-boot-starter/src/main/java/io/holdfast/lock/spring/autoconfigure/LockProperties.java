@@ -380,8 +380,22 @@ public record LockProperties(
   /**
    * Settings of the shutdown.
    *
-   * <p>During a shutdown, a call that has waited one second for another holder fails. A thread that
-   * holds another lock may keep waiting, and so may the thread that stops the application.
+   * <p>These steps apply to all locks, including those of ShedLock and Spring Integration:
+   *
+   * <ol>
+   *   <li>A call that has waited one second for another holder fails with a {@code
+   *       LockUnavailableException}. Free locks are still granted. A thread that holds another lock
+   *       may keep waiting, and so may the thread that stops the application.
+   *   <li>Spring waits for requests and then for scheduled methods, each for up to {@code
+   *       spring.lifecycle.timeout-per-shutdown-phase} (30 s). Spring Boot 3.2 and 3.3 wait for
+   *       requests only with {@code server.shutdown=graceful}.
+   *   <li>Holdfast waits for the holders, while the beans that they use still work.
+   *   <li>The other beans are stopped and destroyed. They can still use locks. By default, Spring
+   *       now interrupts jobs that are still running.
+   *   <li>Holdfast waits for the remaining holders for the rest of the time, and then closes the
+   *       client. Leases that are still open are lost with the reason {@code CLIENT_CLOSED}, and a
+   *       warning lists them.
+   * </ol>
    *
    * <p>A lease that a bean acquired at startup is awaited only after the beans have been destroyed.
    * Leases are still renewed while an executor waits for its tasks. The shutdown does not wait for
