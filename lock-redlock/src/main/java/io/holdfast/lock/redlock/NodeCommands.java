@@ -17,8 +17,7 @@ import java.util.List;
  */
 record NodeCommands(String keyPrefix, String owner, String inbox, boolean fenced) {
 
-  /** A connection recognizes an acquisition by the name {@code vote.lua}. */
-  static final RedisScript VOTE =
+  private static final RedisScript VOTE =
       RedisScript.withFencing(NodeCommands.class, "uncontended-vote.lua", "holder.lua", "vote.lua");
 
   private static final RedisScript WITHDRAW =

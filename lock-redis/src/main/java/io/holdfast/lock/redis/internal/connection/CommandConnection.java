@@ -65,9 +65,6 @@ abstract class CommandConnection implements ScriptExecutor, RedisConnectionState
   private volatile @Nullable ClientTracking tracking;
   private volatile KeyListener keyListener = KeyListener.NONE;
 
-  /** The last acquisition that has failed without a reply, until its server replies again. */
-  private volatile @Nullable ScriptCommand<?> lostGrant;
-
   CommandConnection(
       Endpoint endpoint,
       FailureListener failures,
@@ -175,10 +172,7 @@ abstract class CommandConnection implements ScriptExecutor, RedisConnectionState
   /** Handles the reply to a script, which may have timed out before. */
   <T> void onReply(ScriptCommand<T> command) {
     replies.replied();
-    ScriptCommand<?> lost = lostGrant;
-    if (lost != null && lost.server().equals(command.server())) {
-      lostGrant = null;
-    }
+
     String error = command.getOutput().getError();
     if (error == null) {
       refusals.served();
@@ -190,10 +184,6 @@ abstract class CommandConnection implements ScriptExecutor, RedisConnectionState
     } else {
       refused(command, new RedisCommandExecutionException(error));
     }
-  }
-
-  void onLostGrant(ScriptCommand<?> acquisition) {
-    lostGrant = acquisition;
   }
 
   private void refused(ScriptCommand<?> command, RedisCommandExecutionException refusal) {
@@ -387,9 +377,7 @@ abstract class CommandConnection implements ScriptExecutor, RedisConnectionState
     connection.removeListener(this);
     endpoint.client().removeListener(this); // The client may be the caller's and live on.
     replies.connectionLost(address());
-    if (lostGrant != null) {
-      abandon();
-    }
+
     return Closing.start(connection);
   }
 

@@ -1,7 +1,6 @@
 package io.holdfast.lock.redis.internal.connection;
 
 import io.holdfast.lock.redis.RedisScript;
-import io.holdfast.lock.redis.internal.script.ScriptArguments;
 import io.holdfast.lock.redis.internal.script.Words;
 import io.lettuce.core.RedisException;
 import io.lettuce.core.codec.StringCodec;
@@ -161,14 +160,6 @@ class ScriptCommand<T> extends PendingReplies.PendingReply<T>
   @Override
   public void complete() {
     connection.onReply(this);
-  }
-
-  @Override
-  public boolean completeExceptionally(Throwable failure) {
-    if (!isDone() && !output.hasError() && ScriptArguments.mayGrant(script, values)) {
-      connection.onLostGrant(this);
-    }
-    return super.completeExceptionally(failure);
   }
 
   @Override

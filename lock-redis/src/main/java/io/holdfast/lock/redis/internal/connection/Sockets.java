@@ -24,8 +24,8 @@ import org.slf4j.LoggerFactory;
  * discards those requests.
  *
  * <p>A client that shuts down closes its sockets in the ordinary way, so that its last releases are
- * delivered, unless an acquisition is still without a reply. The release behind that acquisition
- * would not arrive, because the first reply to a closed socket ends the connection.
+ * delivered. An acquisition without a reply is then delivered too. Its own release may not arrive,
+ * because the first reply to a closed socket ends the connection, and that lock then expires.
  */
 final class Sockets {
 

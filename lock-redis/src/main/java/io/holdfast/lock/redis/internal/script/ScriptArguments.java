@@ -1,6 +1,5 @@
 package io.holdfast.lock.redis.internal.script;
 
-import io.holdfast.lock.redis.RedisScript;
 import io.holdfast.lock.spi.LeaseKey;
 import io.holdfast.lock.spi.LockKind;
 import io.holdfast.lock.spi.LockKind.Family;
@@ -268,18 +267,6 @@ public final class ScriptArguments {
     put(values, CLIENT_VALUES + MUTEX_REQUEST, next, waitedMicros(next));
     values[2] = mayRetain(next) ? "1" : "0";
     return values;
-  }
-
-  /**
-   * Returns whether a request may grant a lock to this client. Decides by the script's name,
-   * because a quorum and the {@link RestrictedExecutor} have scripts of their own.
-   */
-  public static boolean mayGrant(RedisScript script, String... values) {
-    return switch (script.toString()) {
-      case "acquire.lua", "shared-acquire.lua", "exchange.lua", "vote.lua" -> true;
-      case "release.lua" -> values.length > CLIENT_VALUES + MUTEX_REQUEST;
-      default -> false;
-    };
   }
 
   /** Marks the last request in these arguments as a poll: see request.lua. */

@@ -2,7 +2,6 @@ package io.holdfast.lock.redis.internal.connection;
 
 import static io.holdfast.lock.redis.testing.MovingMasterFixture.canAcquire;
 import static io.holdfast.lock.redis.testing.ReplicatedServers.inTime;
-import static java.util.concurrent.TimeUnit.MINUTES;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -10,7 +9,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.holdfast.lock.LockClient;
 import io.holdfast.lock.LockUnavailableException;
 import io.holdfast.lock.redis.RedisLocks;
-import io.holdfast.lock.redis.internal.script.Scripts;
 import io.holdfast.lock.redis.testing.LogWarnings;
 import io.holdfast.lock.redis.testing.RedisContract;
 import io.holdfast.lock.redis.testing.ServerFixture;
@@ -91,7 +89,7 @@ class SocketsIT extends ServerFixture {
   }
 
   @Test
-  void close_whileAnAcquisitionHasNoReply_resetsItsConnection() {
+  void close_whileAnAcquisitionHasNoReply_resetsNoConnection() {
     LockClient client = connect(RedisLocks.builder().client(observedClient()));
     acquire(client, "warm-up").release();
     acquire(client, "held");
@@ -102,60 +100,9 @@ class SocketsIT extends ServerFixture {
 
     client.close();
 
-    assertThat(resets).contains(true);
+    assertThat(resets).containsOnly(false);
     server.resume(); // A paused server has received the releases, so it still runs them.
     inTime().until(() -> command("EXISTS", "holdfast:{held}", KEY).equals(":0\r\n"));
-  }
-
-  @Test
-  void close_afterALateReply_resetsNoConnection() {
-    ServerConnection connection = connectionWithATimeoutOf(Duration.ofMillis(100));
-    server.stop();
-    assertThat(connection.run(Scripts.ACQUIRE, new String[0])).failsWithin(1, MINUTES);
-    server.resume();
-    inTime().until(() -> isAnswered(connection));
-
-    connection.close();
-
-    assertThat(resets).containsOnly(false);
-  }
-
-  @Test
-  void close_whileAReleaseHasNoReply_resetsNoConnection() {
-    ServerConnection connection = connectionWithATimeoutOf(Duration.ofMillis(100));
-    server.stop();
-    closed(server::resume);
-    assertThat(connection.run(Scripts.RELEASE, new String[0])).failsWithin(1, MINUTES);
-
-    connection.close();
-
-    assertThat(resets).containsOnly(false);
-  }
-
-  private ServerConnection connectionWithATimeoutOf(Duration timeout) {
-    RedisClient client = observedClient();
-    return ServerConnection.over(
-        client.connect(), new Endpoint(server.uri(), client, timeout, ""), FailureListener.NONE);
-  }
-
-  private static boolean isAnswered(ServerConnection connection) {
-    return connection
-        .run(Scripts.RAISE_COUNTER, new String[] {"counter"}, "1")
-        .handle((reply, failure) -> failure == null)
-        .toCompletableFuture()
-        .join();
-  }
-
-  @Test
-  void close_whileAnExchangeOfPermitsHasNoReply_resetsItsConnection() {
-    ServerConnection connection = connectionWithATimeoutOf(Duration.ofMillis(100));
-    server.stop();
-    closed(server::resume);
-    assertThat(connection.run(Scripts.EXCHANGE, new String[0])).failsWithin(1, MINUTES);
-
-    connection.close();
-
-    assertThat(resets).containsOnly(true);
   }
 
   @Test

@@ -27,6 +27,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
@@ -51,8 +52,8 @@ class PacketLossIT {
     FAILED_ACQUISITION_WITH_A_SUBCLASS,
     FAILED_ACQUISITION_IN_A_CLUSTER,
     FAILED_REQUEST_TO_A_NODE_OF_A_QUORUM,
-    FAILED_ACQUISITION_BY_A_CLIENT_THAT_CLOSES,
-    RELEASE_BY_A_CLIENT_THAT_CLOSES
+    RELEASE_BY_A_CLIENT_THAT_CLOSES,
+    RELEASE_BEHIND_AN_UNANSWERED_ACQUISITION
   }
 
   static boolean hasTools() {
@@ -126,8 +127,11 @@ class PacketLossIT {
           failToAcquire(builder.uri(server.uri()).cluster());
         }
         case FAILED_REQUEST_TO_A_NODE_OF_A_QUORUM -> failToWriteAtANode();
-        case FAILED_ACQUISITION_BY_A_CLIENT_THAT_CLOSES -> failAndClose(builder.uri(server.uri()));
-        case RELEASE_BY_A_CLIENT_THAT_CLOSES -> closeWhileHolding(builder.uri(server.uri()));
+        case RELEASE_BY_A_CLIENT_THAT_CLOSES ->
+            closeWhileHolding(builder.uri(server.uri()), client -> {});
+        case RELEASE_BEHIND_AN_UNANSWERED_ACQUISITION ->
+            closeWhileHolding(
+                builder.uri(server.uri()), client -> client.lock("other").acquireAsync());
       }
       run("/usr/sbin/iptables -F");
       until(() -> !hasUnsentData());
@@ -146,17 +150,6 @@ class PacketLossIT {
 
       run("/usr/sbin/iptables -D INPUT -p tcp --syn -j DROP");
       until(() -> releases() >= 2); // The client sends no third one.
-    }
-
-    private void failAndClose(RedisLocks.Builder builder) throws Exception {
-      try (LockClient client = builder.connect()) {
-        acquire(client, "warm-up").release();
-        dropPacketsOfOpenConnections();
-        run("/usr/sbin/iptables -A INPUT -p tcp --syn -j DROP");
-
-        assertThatThrownBy(() -> client.lock(NAME).tryAcquire(Duration.ofMillis(100)))
-            .isInstanceOf(LockUnavailableException.class);
-      }
     }
 
     private long releases() {
@@ -188,13 +181,15 @@ class PacketLossIT {
           .join();
     }
 
-    private void closeWhileHolding(RedisLocks.Builder builder) throws Exception {
+    private void closeWhileHolding(RedisLocks.Builder builder, Consumer<LockClient> beforeClose)
+        throws Exception {
       builder.connect().close(); // Loads the classes.
       try (LockClient client = builder.connect()) {
         acquire(client, "warm-up").release();
         acquire(client, NAME);
         dropPacketsOfOpenConnections();
         run("/usr/sbin/iptables -A INPUT -p tcp --syn -j DROP");
+        beforeClose.accept(client);
       }
     }
 

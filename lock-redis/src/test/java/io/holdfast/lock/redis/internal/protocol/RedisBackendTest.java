@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.holdfast.lock.LeaseState;
 import io.holdfast.lock.LocalLease;
 import io.holdfast.lock.redis.internal.script.RedisKeys;
-import io.holdfast.lock.redis.internal.script.ScriptArguments;
 import io.holdfast.lock.redis.internal.script.Scripts;
 import io.holdfast.lock.redis.testing.ScriptedInbox;
 import io.holdfast.lock.redis.testing.ScriptedNode;
@@ -28,7 +27,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -188,22 +186,6 @@ class RedisBackendTest {
     node.last().reply().complete(List.of(1L, 1L, 42L, 5_000_000L));
     assertThat(replies.released()).isCompletedWithValue(ReleaseReply.RELEASED);
     assertThat(replies.next()).isCompletedWithValue(new Granted(42, sentAt, 7));
-  }
-
-  /** A client that closes resets its socket if such a request has no reply. */
-  @Test
-  void requests_mayGrantALock_onlyIfTheyAcquireIt() {
-    LeaseKey reader = new LeaseKey("job", LockKind.READ, "reader", LEASE, LEASE);
-    LeaseKey retained = KEY.withTurn(new Turn(OptionalLong.empty(), true, 0, true));
-
-    Stream.of(KEY, reader).forEach(key -> backend.acquire(key, listener));
-    backend.releaseAndAcquire(KEY, new LeaseKey("job", "next", LEASE, LEASE), listener);
-    Stream.of(KEY, reader, retained).forEach(backend::release);
-
-    assertThat(node.runs)
-        .extracting(
-            run -> ScriptArguments.mayGrant(run.script(), run.args().toArray(String[]::new)))
-        .containsExactly(true, true, true, false, false, false);
   }
 
   @Test
