@@ -6,6 +6,7 @@ import static io.holdfast.lock.redis.testing.ShardProxy.Rule.NO_PUBLISH;
 import static io.holdfast.lock.redis.testing.ShardProxy.Rule.NO_TIME;
 import static io.holdfast.lock.redis.testing.ShardProxy.Rule.NUMBERS;
 import static io.holdfast.lock.redis.testing.ShardProxy.Rule.SAME_SLOT;
+import static io.holdfast.lock.redis.testing.ShardProxy.Rule.SUBSCRIBE_ONE_SLOT;
 import static io.holdfast.lock.testkit.RealTime.awaitRenewal;
 import static java.util.concurrent.TimeUnit.MINUTES;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -55,6 +56,7 @@ import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Locks on the {@link StandIn}s for rented services. Each also has a slow contract test. */
 class RentedRedisIT {
@@ -208,6 +210,24 @@ class RentedRedisIT {
       assertRaisedTokenCounts(connect(builder), NAME);
       assertThatThrownBy(builder.awaitReplicas(1, Duration.ofSeconds(1))::connect)
           .hasMessageContaining("remove awaitReplicas");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void subscription_whereACommandTakesOneSlot_hasAllChannels_alsoAfterAReconnect(
+        boolean isCluster) {
+      StandIn redis =
+          isCluster
+              ? standIn(Service.SERVERLESS)
+              : new StandIn(
+                  closed(ShardProxy.inFrontOf(List.of(server.port()), SUBSCRIBE_ONE_SLOT)),
+                  List.of(server));
+      RawRedis node = RawRedis.at(redis.servers().get(0).port());
+      connect(redis.client());
+
+      assertThat(node.command("CLIENT", "KILL", "TYPE", "pubsub")).isEqualTo(":1\r\n");
+
+      await().until(() -> node.command("PUBSUB", "CHANNELS").startsWith("*3"));
     }
 
     // ---- locks

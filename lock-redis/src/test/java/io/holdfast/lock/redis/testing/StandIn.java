@@ -37,7 +37,7 @@ public record StandIn(ShardProxy proxy, List<TestServer> servers) implements Aut
     DECLARED_KEYS_ONLY(1, DECLARED_KEYS, Rule.NUMBERS),
 
     /** ElastiCache Serverless: one node of a cluster that has all slots. */
-    SERVERLESS(1, NEEDS_KEY, DECLARED_KEYS, NO_TIME, NO_PUBLISH),
+    SERVERLESS(1, NEEDS_KEY, DECLARED_KEYS, NO_TIME, NO_PUBLISH, Rule.SUBSCRIBE_ONE_SLOT),
 
     /** Azure Cache for Redis. */
     REDIS_6_0(1, Rule.REDIS_6_0);

@@ -10,6 +10,7 @@ import io.holdfast.lock.redis.internal.connection.RunningTimer;
 import io.holdfast.lock.redis.internal.script.Inbox;
 import io.holdfast.lock.redis.internal.script.ServerProfile;
 import io.lettuce.core.RedisChannelHandler;
+import io.lettuce.core.RedisConnectionStateListener;
 import io.lettuce.core.cluster.RedisClusterClient;
 import io.lettuce.core.cluster.models.partitions.ClusterPartitionParser;
 import io.lettuce.core.cluster.models.partitions.Partitions;
@@ -17,6 +18,7 @@ import io.lettuce.core.cluster.models.partitions.RedisClusterNode;
 import io.lettuce.core.codec.StringCodec;
 import io.lettuce.core.pubsub.RedisPubSubAdapter;
 import io.lettuce.core.pubsub.StatefulRedisPubSubConnection;
+import java.net.SocketAddress;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -108,7 +110,15 @@ public final class ClusterInbox implements Inbox, Reconnector.Owner<ClusterInbox
         subscriber.connection,
         () -> replace(subscriber, Failures.silent(endpoint.address()).getMessage()));
     watchMembership(subscriber);
-    return subscriber.connection.async().subscribe(channels.all().toArray(String[]::new));
+    subscriber.connection.addListener(
+        new RedisConnectionStateListener() {
+          /** Lettuce itself subscribes again with one command, which a service may refuse. */
+          @Override
+          public void onRedisConnected(RedisChannelHandler<?, ?> again, SocketAddress node) {
+            Session.subscribeEach(subscriber.connection, channels.all());
+          }
+        });
+    return Session.subscribeEach(subscriber.connection, channels.all());
   }
 
   /**

@@ -261,7 +261,13 @@ public final class Session implements Reconnector.Connection {
           }
         });
     KeepAlive.start(connection, () -> report(Reason.INCOMPLETE, Failures.silent(address())));
-    return connection.async().subscribe(subscription.channels().toArray(String[]::new));
+    return subscribeEach(connection, subscription.channels());
+  }
+
+  /** Sends a command for each channel, because a service may refuse channels of several slots. */
+  static CompletionStage<Void> subscribeEach(
+      StatefulRedisPubSubConnection<String, String> connection, List<String> channels) {
+    return Stages.allOf(channels.stream().map(connection.async()::subscribe));
   }
 
   private CompletionStage<Void> requireReceiver(Subscription subscription) {
