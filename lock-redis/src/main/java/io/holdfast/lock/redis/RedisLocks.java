@@ -258,7 +258,8 @@ public final class RedisLocks {
      * can take much longer than one request. Within this time, {@link #connect()} also retries if a
      * required reply is late, or if the connection is accepted and then closed, for example by a
      * sidecar that is still starting. Pauses of this process do not count towards this timeout or
-     * the request timeout.
+     * the request timeout. If an attempt ends before a host name has had any answer, later attempts
+     * wait up to a minute for DNS.
      *
      * <p>With your own Lettuce client or Spring Data Redis, a host name lookup or a credentials
      * provider may take as long as that client's {@code timeout}. If a cluster's host name has

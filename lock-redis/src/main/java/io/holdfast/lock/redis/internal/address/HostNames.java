@@ -1,7 +1,9 @@
 package io.holdfast.lock.redis.internal.address;
 
+import io.lettuce.core.RedisURI;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -30,6 +32,7 @@ public final class HostNames {
     try {
       return connect.apply(names);
     } catch (RuntimeException e) {
+      names.names.values().forEach(KnownAddresses::gaveUp);
       OF_FAILED_ATTEMPTS.put(network, names);
       throw e;
     }
@@ -37,6 +40,15 @@ public final class HostNames {
 
   KnownAddresses get(InetSocketAddress name) {
     return names.computeIfAbsent(name, any -> new KnownAddresses());
+  }
+
+  /** Returns the {@link KnownAddresses#lookupTimeout} of the URI's host. */
+  public Duration lookupTimeout(RedisURI uri, Duration given) {
+    KnownAddresses name =
+        uri.getHost() == null
+            ? null
+            : names.get(InetSocketAddress.createUnresolved(uri.getHost(), uri.getPort()));
+    return name == null ? given : name.lookupTimeout(given);
   }
 
   /** Returns the greatest {@link KnownAddresses#extraNanos}. */

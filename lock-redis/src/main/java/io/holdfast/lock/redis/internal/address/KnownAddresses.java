@@ -43,6 +43,9 @@ final class KnownAddresses {
   private static final long WORKING_NANOS = Duration.ofSeconds(10).toNanos();
   private static final long LONG_OUTAGE_NANOS = Duration.ofSeconds(6).toNanos();
 
+  /** Lettuce's default. A dead name server costs a lookup 5 seconds for each search domain. */
+  private static final Duration LONG_LOOKUP = Duration.ofMinutes(1);
+
   private record Lookup(long startedAt, CompletableFuture<List<InetSocketAddress>> answer) {
     boolean hasSucceeded() {
       return answer.isDone() && !answer.isCompletedExceptionally();
@@ -73,6 +76,19 @@ final class KnownAddresses {
   /** The attempts that have failed since the last success. Parallel connections count once. */
   @GuardedBy("this")
   private long failures;
+
+  @GuardedBy("this")
+  private boolean needsLongLookups;
+
+  /** Notes that the client has stopped waiting. Without any answer so far, DNS may just be slow. */
+  synchronized void gaveUp() {
+    needsLongLookups |= addresses.isEmpty();
+  }
+
+  /** Returns the given timeout, or a longer one if an attempt has ended before the first answer. */
+  synchronized Duration lookupTimeout(Duration given) {
+    return needsLongLookups && given.compareTo(LONG_LOOKUP) < 0 ? LONG_LOOKUP : given;
+  }
 
   /** Returns the last answer in the order in which to try it; empty before the first answer. */
   synchronized List<InetSocketAddress> addresses() {

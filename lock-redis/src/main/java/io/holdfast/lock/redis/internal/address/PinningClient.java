@@ -59,7 +59,9 @@ public class PinningClient extends RedisClient {
     return address == null ? super.getSocketAddress(uri) : Mono.just(address);
   }
 
-  /** Returns a name whose lookups fail at the latest after the timeout of the URI. */
+  /**
+   * Returns a name whose lookups fail at the latest after its {@link KnownAddresses#lookupTimeout}.
+   */
   HostName hostName(InetSocketAddress name, RedisURI uri) {
     TimeSource time = new NettyTimeSource(getResources().timer());
     return new HostName(name, names, () -> lookUp(name, uri, time), time);
@@ -73,13 +75,16 @@ public class PinningClient extends RedisClient {
     if (resolvers == null) {
       return CompletableFuture.completedStage(List.of(name));
     }
+    KnownAddresses known = names.get(name);
     return Timeouts.copy(
         HostLookup.lookUp(resolvers, netty.group().next(), name),
         time,
-        uri.getTimeout(),
-        late ->
-            late.completeExceptionally(
-                new UnknownHostException(name.getHostString() + ": the lookup timed out")));
+        known.lookupTimeout(uri.getTimeout()),
+        late -> {
+          known.gaveUp();
+          late.completeExceptionally(
+              new UnknownHostException(name.getHostString() + ": the lookup timed out"));
+        });
   }
 
   /**

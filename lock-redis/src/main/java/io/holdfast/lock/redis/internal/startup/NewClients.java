@@ -67,8 +67,9 @@ record NewClients(ConnectionOptions options, @Nullable ClientResources network, 
         network == null
             ? options.connectTimeout()
             : Collections.max(List.of(options.connectTimeout(), uri.getTimeout()));
-    uri.setTimeout(timeout);
-    uri.getSentinels().forEach(sentinel -> sentinel.setTimeout(timeout));
+    uri.setTimeout(names.lookupTimeout(uri, timeout));
+    uri.getSentinels()
+        .forEach(sentinel -> sentinel.setTimeout(names.lookupTimeout(sentinel, timeout)));
     return uri;
   }
 }
