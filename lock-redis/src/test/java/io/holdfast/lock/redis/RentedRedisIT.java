@@ -114,6 +114,7 @@ class RentedRedisIT {
             SHARDING_PROXY | It has shards, so each script uses one lock. Messages may not arrive, so waiters poll.
             CHECKING_PROXY | It has shards, so each script uses one lock. Messages may not arrive, so waiters poll.
             DECLARED_KEYS_ONLY | Scripts must declare all keys.
+            DECLARED_WRITES_ONLY | Scripts must declare all keys.
             SERVERLESS | Scripts cannot run TIME, so they read the clock from a key. Messages may not arrive, so waiters poll.
             """)
     void connect_logsOneLine_andLeavesNoKey(Service service, String differences) {

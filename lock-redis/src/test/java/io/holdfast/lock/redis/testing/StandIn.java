@@ -36,6 +36,9 @@ public record StandIn(ShardProxy proxy, List<TestServer> servers) implements Aut
     /** Dragonfly with its default settings. */
     DECLARED_KEYS_ONLY(1, DECLARED_KEYS, Rule.NUMBERS),
 
+    /** Kvrocks with {@code lua-strict-key-accessing yes}. */
+    DECLARED_WRITES_ONLY(1, Rule.DECLARED_WRITES),
+
     /** ElastiCache Serverless: one node of a cluster that has all slots. */
     SERVERLESS(1, NEEDS_KEY, DECLARED_KEYS, NO_TIME, NO_PUBLISH, Rule.SUBSCRIBE_ONE_SLOT),
 

@@ -151,6 +151,18 @@ public final class Failures {
     return code(String.valueOf(refusal.getMessage())).equals("CLUSTERDOWN");
   }
 
+  /** Returns whether the failure is an error reply about the user's permissions. */
+  public static boolean isMissingRight(BackendException failure) {
+    return failure.getCause() instanceof RedisCommandExecutionException refusal
+        && code(String.valueOf(refusal.getMessage())).equals("NOPERM");
+  }
+
+  /** Returns whether the failure is an error reply of a server that need not be left. */
+  public static boolean isRefusalByMaster(BackendException failure) {
+    return failure.getCause() instanceof RedisCommandExecutionException refusal
+        && !isFromReplica(refusal);
+  }
+
   /** Returns whether the error reply shows that the server is a replica. */
   static boolean isFromReplica(RedisCommandExecutionException refusal) {
     String code = code(String.valueOf(refusal.getMessage()));

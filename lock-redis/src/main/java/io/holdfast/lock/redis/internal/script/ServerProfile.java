@@ -1,8 +1,8 @@
 package io.holdfast.lock.redis.internal.script;
 
 /**
- * What the scripts of a client may do on its server. The client finds that out once, when it
- * connects. No part of it is derived from an address, a version or the name of a vendor.
+ * What the scripts of a client may do on its server. The client finds that out before its first
+ * lock. No part of it is derived from an address, a version or the name of a vendor.
  *
  * @param keyRule which keys a script may use
  * @param hasTime whether scripts can run TIME

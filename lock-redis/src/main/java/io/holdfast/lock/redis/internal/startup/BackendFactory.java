@@ -14,6 +14,7 @@ import io.holdfast.lock.spi.ClientRuntime;
 import io.holdfast.lock.spi.LockBackend;
 import io.lettuce.core.SslOptions;
 import java.time.Duration;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -53,21 +54,64 @@ public record BackendFactory(
     try {
       return open(runtime);
     } catch (BackendException e) {
-      return new ConnectingBackend(
-          () -> open(runtime), e, runtime, target.address(), requestTimeout, replicas == null);
+      return new ConnectingBackend(() -> openIfAnswered(runtime), e, null, runtime, this);
     }
   }
 
+  /** If the probe gets no answer, the backend only reads until a later probe has an answer. */
   private LockBackend open(ClientRuntime runtime) {
+    Connector.Connections opened = openConnections(runtime);
+    ServerProbe.Result probed = probeOrClose(opened);
+    RedisBackend backend = start(opened, probed, runtime);
+    BackendException trouble = probed.trouble();
+    if (trouble == null) {
+      return backend;
+    }
+    Supplier<LockBackend> retry =
+        () -> isConfirmed(probed, opened) ? backend : openIfAnswered(runtime);
+    return new ConnectingBackend(retry, trouble, backend, runtime, this);
+  }
+
+  /**
+   * Repeats a probe. Returns false if new connections are needed: the answers differ from the
+   * assumed ones, or these connections lead to no master.
+   *
+   * @throws BackendException if the master is still in trouble
+   */
+  private boolean isConfirmed(ServerProbe.Result assumed, Connector.Connections opened) {
+    ServerProbe.Result found = probeOf(opened).run();
+    BackendException trouble = found.trouble();
+    if (trouble != null && Failures.isRefusalByMaster(trouble)) {
+      throw trouble;
+    }
+    return found.equals(new ServerProbe.Result(assumed.profile(), assumed.hazards(), null));
+  }
+
+  private LockBackend openIfAnswered(ClientRuntime runtime) {
+    Connector.Connections opened = openConnections(runtime);
+    ServerProbe.Result probed = probeOrClose(opened);
+    BackendException trouble = probed.trouble();
+    if (trouble != null) {
+      opened.close();
+      throw trouble;
+    }
+    return start(opened, probed, runtime);
+  }
+
+  private Connector.Connections openConnections(ClientRuntime runtime) {
     RedisKeys channels = new RedisKeys(identity.keyPrefix());
-    Connector.Connections opened =
-        target.connect(
-            new Inbox.Channels(
-                identity.newInbox(runtime.random()),
-                channels.operatorChannel(),
-                channels.ownerChannel(identity.owner())),
-            new ConnectionOptions(requestTimeout, connectTimeout, tls));
-    ServerProbe.Result probed = probe(opened);
+    return target.connect(
+        new Inbox.Channels(
+            identity.newInbox(runtime.random()),
+            channels.operatorChannel(),
+            channels.ownerChannel(identity.owner())),
+        new ConnectionOptions(requestTimeout, connectTimeout, tls));
+  }
+
+  /** Creates the backend, subscribes, and checks the server's settings. */
+  private RedisBackend start(
+      Connector.Connections opened, ServerProbe.Result probed, ClientRuntime runtime) {
+    probeOf(opened).logDifferences(probed.profile());
     RedisBackend backend =
         new RedisBackend(
             opened.redis(),
@@ -105,11 +149,14 @@ public record BackendFactory(
     }
   }
 
-  /** Closes the connections if that fails. */
-  private ServerProbe.Result probe(Connector.Connections opened) {
+  private ServerProbe probeOf(Connector.Connections opened) {
     RedisKeys keys = new RedisKeys(identity.keyPrefix(), opened.profile());
+    return new ServerProbe(opened.redis(), keys, opened.inbox().channel());
+  }
+
+  private ServerProbe.Result probeOrClose(Connector.Connections opened) {
     try {
-      return new ServerProbe(opened.redis(), keys, opened.inbox().channel()).run();
+      return probeOf(opened).run();
     } catch (RuntimeException e) {
       opened.close();
       throw Connector.cannotOpen(opened.redis().address(), e);

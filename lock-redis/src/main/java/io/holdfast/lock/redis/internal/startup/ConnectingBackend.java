@@ -45,14 +45,20 @@ import org.slf4j.LoggerFactory;
  * A backend whose first connection has failed, and which continues to connect in the background.
  * Until it is connected, each request fails without an effect. So acquisitions retry until their
  * wait time ends.
+ *
+ * <p>If the connection is open, but the {@link ServerProbe} has had no answer, a provisional
+ * backend serves the requests that only read. An operator can then still inspect the locks of a
+ * server that refuses writes.
  */
 final class ConnectingBackend implements LockBackend, SynchronizerBackend {
 
   private static final Logger LOG = LoggerFactory.getLogger(ConnectingBackend.class);
   private static final Duration FIRST_BACKOFF = Duration.ofMillis(100);
   private static final Duration MAX_BACKOFF = Duration.ofSeconds(2);
+  private static final Duration MAX_PROBE_BACKOFF = Duration.ofMillis(400);
 
   private final Supplier<LockBackend> connect;
+  private final @Nullable LockBackend provisional;
   private final ClientRuntime runtime;
   private final String description;
   private final Duration requestTimeout;
@@ -68,23 +74,26 @@ final class ConnectingBackend implements LockBackend, SynchronizerBackend {
    *
    * @param connect makes one attempt, and may block
    * @param failure why the first attempt has failed
-   * @param description the address of the server
-   * @param isRetaining see {@link #isRetaining()}
+   * @param provisional null without a connection. It is closed, unless an attempt returns it
    */
   ConnectingBackend(
       Supplier<LockBackend> connect,
       RuntimeException failure,
+      @Nullable LockBackend provisional,
       ClientRuntime runtime,
-      String description,
-      Duration requestTimeout,
-      boolean isRetaining) {
+      BackendFactory settings) {
     this.connect = connect;
     this.lastFailure = failure;
     this.runtime = runtime;
-    this.description = description;
-    this.requestTimeout = requestTimeout;
-    this.isRetaining = isRetaining;
-    LOG.warn("Cannot connect to {} yet, retrying in the background", description, failure);
+    this.provisional = provisional;
+    this.description = settings.target().address();
+    this.requestTimeout = settings.requestTimeout();
+    this.isRetaining = settings.replicas() == null;
+    if (provisional == null) {
+      LOG.warn("Cannot connect to {} yet, retrying in the background", description, failure);
+    } else {
+      LOG.warn("Locks are not available yet, retrying in the background: {}", failure.getMessage());
+    }
     connectAfter(FIRST_BACKOFF);
   }
 
@@ -101,24 +110,32 @@ final class ConnectingBackend implements LockBackend, SynchronizerBackend {
       return; // Closed.
     }
     try {
-      opened(connect.get());
+      LockBackend backend = connect.get();
+      // What is not used is closed. If the client was closed in the meantime, so was the
+      // provisional backend.
+      LockBackend unused = use(backend) ? provisional : backend;
+      if (unused != null && backend != provisional) {
+        unused.close();
+      }
     } catch (Throwable e) { // Also errors, because nothing else would connect.
       lastFailure = e;
       Duration next = backoff.multipliedBy(2);
-      connectAfter(next.compareTo(MAX_BACKOFF) < 0 ? next : MAX_BACKOFF);
+      Duration most = provisional == null ? MAX_BACKOFF : MAX_PROBE_BACKOFF;
+      connectAfter(next.compareTo(most) < 0 ? next : most);
       LOG.debug("Cannot connect to {} yet", description, e);
     }
   }
 
-  private synchronized void opened(LockBackend backend) {
+  /** Returns false if the client has been closed. */
+  private synchronized boolean use(LockBackend backend) {
     if (leaseListener != null) {
       backend.watch(leaseListener);
     }
-    if (connected.complete(backend)) {
+    boolean isUsed = connected.complete(backend);
+    if (isUsed) {
       LOG.info("Connected to {}", description);
-    } else {
-      backend.close(); // The client was closed in the meantime.
     }
+    return isUsed;
   }
 
   private @Nullable LockBackend backend() {
@@ -128,6 +145,13 @@ final class ConnectingBackend implements LockBackend, SynchronizerBackend {
   private <T> CompletionStage<T> send(Function<LockBackend, CompletionStage<T>> request) {
     LockBackend backend = backend();
     return backend == null ? notConnected() : request.apply(backend);
+  }
+
+  /** Hides a failure of the provisional backend, which may be due to a wrong assumption. */
+  private <T> CompletionStage<T> read(Function<LockBackend, CompletionStage<T>> request) {
+    return provisional == null || connected.isDone()
+        ? send(request)
+        : request.apply(provisional).exceptionallyCompose(failure -> send(request));
   }
 
   private <T> CompletionStage<T> sendKind(
@@ -144,8 +168,7 @@ final class ConnectingBackend implements LockBackend, SynchronizerBackend {
 
   @Override
   public void close() {
-    connected.cancel(false);
-    LockBackend backend = backend();
+    LockBackend backend = connected.cancel(false) ? provisional : backend();
     if (backend != null) {
       backend.close();
     }
@@ -171,7 +194,7 @@ final class ConnectingBackend implements LockBackend, SynchronizerBackend {
 
   @Override
   public boolean isIoThread() {
-    LockBackend backend = backend();
+    LockBackend backend = connected.isDone() ? backend() : provisional;
     return backend != null && backend.isIoThread();
   }
 
@@ -262,12 +285,12 @@ final class ConnectingBackend implements LockBackend, SynchronizerBackend {
 
   @Override
   public CompletionStage<Boolean> isLocked(LockKind kind, String lockName) {
-    return send(backend -> backend.isLocked(kind, lockName));
+    return read(backend -> backend.isLocked(kind, lockName));
   }
 
   @Override
   public CompletionStage<LockReport> inspect(String lockName) {
-    return send(backend -> backend.inspect(lockName));
+    return read(backend -> backend.inspect(lockName));
   }
 
   @Override
@@ -277,7 +300,7 @@ final class ConnectingBackend implements LockBackend, SynchronizerBackend {
 
   @Override
   public CompletionStage<LockReport> inspect(LockId lock) {
-    return send(backend -> backend.inspect(lock));
+    return read(backend -> backend.inspect(lock));
   }
 
   @Override
@@ -304,7 +327,7 @@ final class ConnectingBackend implements LockBackend, SynchronizerBackend {
 
   @Override
   public CompletionStage<PermitCount> permits(String lockName, int capacity) {
-    return sendKind(backend -> backend.permits(lockName, capacity));
+    return read(backend -> backend.synchronizers().orElseThrow().permits(lockName, capacity));
   }
 
   @Override
@@ -319,12 +342,12 @@ final class ConnectingBackend implements LockBackend, SynchronizerBackend {
 
   @Override
   public CompletionStage<LatchReply> latch(LatchKey latch, Duration watchFor) {
-    return sendKind(backend -> backend.latch(latch, watchFor));
+    return read(backend -> backend.synchronizers().orElseThrow().latch(latch, watchFor));
   }
 
   @Override
   public CompletionStage<Optional<Leader>> leader(String electionName, Duration watchFor) {
-    return sendKind(backend -> backend.leader(electionName, watchFor));
+    return read(backend -> backend.synchronizers().orElseThrow().leader(electionName, watchFor));
   }
 
   @Override

@@ -6,12 +6,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.holdfast.lock.redis.Hazard;
 import io.holdfast.lock.redis.RedisScript;
 import io.holdfast.lock.redis.internal.script.RedisKeys;
+import io.holdfast.lock.redis.internal.script.Scripts;
 import io.holdfast.lock.redis.internal.script.ServerProfile;
 import io.holdfast.lock.redis.internal.script.ServerProfile.KeyRule;
 import io.holdfast.lock.redis.testing.ScriptedNode;
 import io.holdfast.lock.spi.BackendException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -35,6 +37,7 @@ class ServerProbeTest {
   /** The reply or failure of each step of probe-keys.lua that does not reply 1. */
   private final Map<String, Object> steps = new HashMap<>();
 
+  private final Map<String, Object> firstReplies = new HashMap<>();
   private final Queue<RuntimeException> failuresOfRights = new ArrayDeque<>();
   private final List<String> sent = new ArrayList<>();
   private List<String> rights = List.of();
@@ -43,17 +46,23 @@ class ServerProbeTest {
       new ScriptedNode(new ArrayList<>()) {
         @Override
         public CompletionStage<List<Long>> run(RedisScript script, String[] keys, String... args) {
-          String step = args.length == 0 ? "clock" : args[0];
-          sent.add(step);
-          Object reply = steps.getOrDefault(step, 1L);
-          return reply instanceof Long number
-              ? CompletableFuture.completedStage(List.of(number))
-              : CompletableFuture.failedStage((Throwable) reply);
+          return CompletableFuture.completedStage(List.of(1L));
         }
 
         @Override
         public CompletionStage<List<String>> read(
             RedisScript script, String[] keys, String... args) {
+          if (script == Scripts.PROBE_KEYS) {
+            String step = args[0].equals("read") && keys.length == 1 ? "control" : args[0];
+            sent.add(step);
+            Object reply =
+                firstReplies.containsKey(step)
+                    ? firstReplies.remove(step)
+                    : steps.getOrDefault(step, 1L);
+            return reply instanceof Throwable failure
+                ? CompletableFuture.failedStage(failure)
+                : CompletableFuture.completedStage(List.of(reply.toString()));
+          }
           return failuresOfRights.isEmpty()
               ? CompletableFuture.completedStage(rights)
               : CompletableFuture.failedStage(failuresOfRights.remove());
@@ -65,7 +74,13 @@ class ServerProbeTest {
   }
 
   private ServerProfile profile() {
-    return probe(ServerProfile.STANDALONE).profile();
+    ServerProbe.Result result = probe(ServerProfile.STANDALONE);
+    assertThat(result.trouble()).isNull();
+    return result.profile();
+  }
+
+  private BackendException trouble() {
+    return probe(ServerProfile.STANDALONE).trouble();
   }
 
   @Test
@@ -85,7 +100,7 @@ class ServerProbeTest {
   void missedMarker_thatWasEvicted_provesNothing() {
     steps.putAll(Map.of("read", 0L, "delete", 0L));
 
-    assertThat(profile()).isEqualTo(ServerProfile.STANDALONE);
+    assertThat(trouble()).hasMessageContaining("evicts");
   }
 
   @Test
@@ -106,14 +121,36 @@ class ServerProbeTest {
   void refusalOfEveryStep_provesNothing() {
     steps.putAll(Map.of("write", refused, "undeclared", refused, "read", refused));
 
+    assertThat(trouble()).isSameAs(refused);
+  }
+
+  @Test
+  void refusal_byAShardThatRunsNoScript_provesNothing() {
+    steps.putAll(Map.of("read", refused, "control", refused));
+
+    assertThat(trouble()).isSameAs(refused);
+    assertThat(sent).endsWith("delete");
+  }
+
+  @Test
+  void refusal_thatDoesNotRecur_isNoRule() {
+    firstReplies.putAll(Map.of("read", refused, "undeclared", refused));
+
     assertThat(profile()).isEqualTo(ServerProfile.STANDALONE);
+  }
+
+  @Test
+  void cluster_withOneMasterDown_isAnsweredByAnother() {
+    failuresOfRights.addAll(List.of(late, late, late));
+
+    assertThat(probe(ServerProfile.CLUSTER).trouble()).isNull();
   }
 
   @Test
   void transientFailuresOfLaterSteps_proveNothing() {
     steps.putAll(Map.of("undeclared", loading, "read", loading));
 
-    assertThat(profile()).isEqualTo(ServerProfile.STANDALONE);
+    assertThat(trouble()).isSameAs(loading);
   }
 
   @Test
@@ -121,14 +158,14 @@ class ServerProbeTest {
     steps.putAll(Map.of("write", loading, "read", 0L));
 
     assertThat(probe(ServerProfile.STANDALONE))
-        .isEqualTo(new ServerProbe.Result(ServerProfile.STANDALONE, List.of()));
+        .isEqualTo(new ServerProbe.Result(ServerProfile.STANDALONE, List.of(), loading));
   }
 
   @Test
   void unexpectedFailure_changesNothing() {
     failuresOfRights.add(new IllegalStateException("no"));
 
-    assertThat(profile()).isEqualTo(ServerProfile.STANDALONE);
+    assertThat(trouble()).isNotNull();
   }
 
   @Test
@@ -143,12 +180,12 @@ class ServerProbeTest {
   void lateReply_getsNoThirdAttempt() {
     failuresOfRights.addAll(List.of(late, late, refused));
 
-    assertThat(profile()).isEqualTo(ServerProfile.STANDALONE);
+    assertThat(trouble()).isSameAs(late);
   }
 
   @Test
   void permanentFailure_isThrown_afterMarkerIsDeleted() {
-    failuresOfRights.add(refused);
+    failuresOfRights.addAll(Collections.nCopies(100, refused));
 
     assertThatThrownBy(this::profile).isSameAs(refused);
     assertThat(sent).endsWith("delete");
