@@ -26,8 +26,9 @@ final class ReactiveLocker {
 
   private static final String OVERLAP =
       "{} starts while another call of its transaction still uses the same lock, because that call"
-          + " may be waiting for it. If both change the same data, an update can be lost. Nest"
-          + " locks in the same order everywhere, and collect a locked Flux before the next call";
+          + " may be waiting for it. If both change the same data, an update can be lost. "
+          + ReactiveTurn.ADVICE
+          + ". Nest locks in the same order everywhere";
 
   private final Set<LockedMethod> overlapping = ConcurrentHashMap.newKeySet();
   private final CallLocker locker;

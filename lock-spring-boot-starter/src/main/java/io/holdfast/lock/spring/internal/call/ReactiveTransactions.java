@@ -123,7 +123,7 @@ final class ReactiveTransactions implements Transactions, TransactionSynchroniza
     for (CallLease call = outer; call != null; call = call.outer()) {
       call.names().forEach(own::remove);
     }
-    return turn.enqueue(calls, own, warnOfOverlap);
+    return turn.enqueue(calls, own, !kept(List.copyOf(own)).isEmpty(), warnOfOverlap);
   }
 
   /** A coroutine can still make a call after the rollback, until its cancellation reaches it. */

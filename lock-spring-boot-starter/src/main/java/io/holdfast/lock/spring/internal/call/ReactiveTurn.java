@@ -1,6 +1,8 @@
 package io.holdfast.lock.spring.internal.call;
 
+import io.holdfast.lock.LockContention;
 import io.holdfast.lock.LockException;
+import io.holdfast.lock.LockTimeoutException;
 import io.holdfast.lock.engine.runtime.Engine;
 import io.holdfast.lock.engine.runtime.Stages;
 import io.holdfast.lock.spring.LockKind;
@@ -16,6 +18,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
@@ -37,6 +40,7 @@ import reactor.core.scheduler.Schedulers;
  * <pre>
  * state       event                               next state   completes
  * waiting     the earlier calls have ended        acquiring
+ *             an earlier call is overdue          ended        started, ended, opened
  * acquiring   the call gets its lease             running      started, opened
  *             the acquisition fails               ended        started, ended, opened
  *             a cancelled call gets its lease     closing      started
@@ -46,15 +50,18 @@ import reactor.core.scheduler.Schedulers;
  *   closing
  * </pre>
  *
- * <p>This wait never refuses a call. So two calls that wait for each other overlap, with a warning:
+ * <p>The running call may in turn be waiting for the later call. So the wait also ends in these
+ * cases, with a warning if the calls overlap:
  *
  * <pre>
- * the running call                           the waiting call starts
- * waits for a call that encloses the other   at once
+ * the running call                                the waiting call
+ * waits for a call that encloses the other        starts at once
  *   (two locks, nested in opposite order)
- * is a Flux without demand, whose subscriber at once if it is a new call of another method, as
- *   may be waiting for the other call          with concatMap; otherwise at the next check
- * waits in any other way, or is just slow    at the last check
+ * is a Flux that has no demand, and has emitted   starts
+ *   nothing since the last check
+ * waits in any other way, or is just slow         starts after OVERLAP_LIMIT if it was made while
+ *                                                   the transaction held the lock. Otherwise it
+ *                                                   is refused after REFUSAL_LIMIT
  * </pre>
  *
  * <p>Thread-safe.
@@ -64,7 +71,11 @@ final class ReactiveTurn {
   /** A failed acquisition of the call {@code of}, which began at the nanoTime {@code since}. */
   private record Refusal(ReactiveTurn of, long since, LockException cause) {}
 
-  private static final Duration LIMIT = Duration.ofSeconds(30);
+  static final String ADVICE =
+      "Lock the outer method too, and make calls that read and then write one after the other";
+
+  private static final Duration OVERLAP_LIMIT = Duration.ofSeconds(30);
+  private static final Duration REFUSAL_LIMIT = Duration.ofMinutes(10);
   private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
 
   /** For a call that the subscriber of the running Flux may have made, as with flatMap. */
@@ -90,6 +101,9 @@ final class ReactiveTurn {
   private final long createdAt = System.nanoTime();
   private volatile @Nullable Refusal refusal;
 
+  /** The running calls for which this call, or a call ahead of it, has waited too long. */
+  private final Set<ReactiveTurn> overdue = ConcurrentHashMap.newKeySet();
+
   /** The names for which the call is in the queue. */
   private volatile Set<String> names = Set.of();
 
@@ -105,10 +119,11 @@ final class ReactiveTurn {
    * Adds the call to the queue until it has ended.
    *
    * @param queue the calls of the transaction, newest first; a concurrent collection
-   * @return completes when the call may acquire or share its locks
+   * @param isHeld whether the transaction already holds one of the locks
+   * @return completes when the wait has ended
    */
   CompletableFuture<?> enqueue(
-      Deque<ReactiveTurn> queue, Set<String> lockNames, Runnable warnOfOverlap) {
+      Deque<ReactiveTurn> queue, Set<String> lockNames, boolean isHeld, Runnable warnOfOverlap) {
     List<ReactiveTurn> earlier = new ArrayList<>();
     synchronized (queue) {
       names = lockNames;
@@ -131,7 +146,9 @@ final class ReactiveTurn {
     }
     return Stages.allOf(
             earlier.stream()
-                .map(other -> excludes(other) ? awaitEnd(other, warnOfOverlap) : other.started))
+                .map(
+                    other ->
+                        excludes(other) ? awaitEnd(other, isHeld, warnOfOverlap) : other.started))
         .thenRun(() -> earlier.forEach(this::shareRefusalOf));
   }
 
@@ -194,11 +211,17 @@ final class ReactiveTurn {
   }
 
   /**
-   * Starts the acquisition, unless an equal one has failed while this call was waiting for it.
-   * Otherwise the wait times of all calls in the queue would add up.
+   * Starts the acquisition, unless an earlier call is overdue, or an equal acquisition has failed
+   * while this call was waiting for it. Otherwise the wait times of all calls in the queue would
+   * add up.
    */
   private CompletionStage<CallLease> acquire(
       boolean isHeld, Function<CompletionStage<?>, CompletionStage<CallLease>> acquisition) {
+    for (ReactiveTurn other : overdue) {
+      if (!other.ended.isDone() && !Collections.disjoint(names, other.names)) {
+        return CompletableFuture.failedStage(timeoutBehind(other));
+      }
+    }
     Refusal shared = refusal;
     if (shared != null && !isHeld) {
       return CompletableFuture.failedStage(shared.cause());
@@ -214,7 +237,16 @@ final class ReactiveTurn {
                         : null);
   }
 
+  private LockTimeoutException timeoutBehind(ReactiveTurn other) {
+    String name = names.stream().filter(other.names::contains).findFirst().orElseThrow();
+    return new LockTimeoutException(
+        new LockTimeoutException(name, REFUSAL_LIMIT, LockContention.UNKNOWN, ""),
+        "The holder is a call of %s in the same transaction, which may be waiting for this call. %s."
+            .formatted(other.operation.method(), ADVICE));
+  }
+
   private void shareRefusalOf(ReactiveTurn other) {
+    overdue.addAll(other.overdue); // The end of a refused call does not free the lock.
     Refusal found = other.refusal;
     if (found != null && found.since() - createdAt > 0 && found.of().waitsAsLongAs(this)) {
       refusal = found;
@@ -257,23 +289,32 @@ final class ReactiveTurn {
     return operation.kind() == LockKind.READ;
   }
 
-  private CompletableFuture<?> awaitEnd(ReactiveTurn other, Runnable warnOfOverlap) {
-    boolean mayBeOfSubscriber = other.emitted.get() > 0 && !other.operation.equals(operation);
-    Duration interval = mayBeOfSubscriber ? SHORT_CHECK_INTERVAL : CHECK_INTERVAL;
+  private CompletableFuture<?> awaitEnd(
+      ReactiveTurn other, boolean isHeld, Runnable warnOfOverlap) {
+    boolean mayOverlap = isHeld || other.started.isDone();
+    AtomicLong seen = new AtomicLong(other.emitted.get());
+    // Not at a fixed rate: after a pause of the JVM, two checks in a row would see no progress.
     Flux<Long> checks =
-        mayBeOfSubscriber && other.hasNoDemand()
-            ? Flux.empty()
-            : Flux.interval(interval).take(LIMIT.dividedBy(interval));
-    Mono.fromFuture(other.started, /* suppressCancel= */ true)
+        Mono.delay(seen.get() > 0 ? SHORT_CHECK_INTERVAL : CHECK_INTERVAL)
+            .repeat()
+            .take(mayOverlap ? OVERLAP_LIMIT : REFUSAL_LIMIT);
+    return Mono.fromFuture(other.started, /* suppressCancel= */ true)
         .thenMany(checks)
         .takeUntilOther(Mono.fromFuture(other.ended, /* suppressCancel= */ true))
-        .any(check -> other.hasNoDemand())
-        .filter(any -> other.ended.complete(null))
-        .subscribe(any -> warnOfOverlap.run());
-    return other.ended;
+        .any(check -> other.isStalledAt(seen.getAndSet(other.emitted.get())))
+        .doOnNext(
+            isStalled -> {
+              if (!isStalled && !mayOverlap && !other.ended.isDone()) {
+                overdue.add(other);
+              } else if (other.ended.complete(null)) {
+                warnOfOverlap.run();
+              }
+            })
+        .toFuture();
   }
 
-  private boolean hasNoDemand() {
-    return emitted.get() > 0 && emitted.get() == requested.get();
+  /** Returns whether the Flux has emitted this many values, and may emit no more. */
+  private boolean isStalledAt(long count) {
+    return count > 0 && count == emitted.get() && count == requested.get();
   }
 }

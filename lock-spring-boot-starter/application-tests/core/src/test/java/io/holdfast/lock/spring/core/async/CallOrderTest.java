@@ -18,15 +18,17 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ThreadFactory;
 import java.util.function.IntConsumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.reactivestreams.Publisher;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
@@ -39,7 +41,9 @@ import org.springframework.transaction.support.DefaultTransactionDefinition;
 import reactor.core.Disposable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
+import reactor.core.scheduler.Scheduler;
 import reactor.core.scheduler.Schedulers;
+import reactor.test.scheduler.VirtualTimeScheduler;
 import reactor.util.context.ContextView;
 
 /** Which calls of one reactive transaction wait for each other, and that they never deadlock. */
@@ -47,8 +51,9 @@ import reactor.util.context.ContextView;
 class CallOrderTest extends LockFixture {
 
   private static final String OVERLAP = "starts while another call of its transaction still uses";
+  private static final String ADVICE = "Lock the outer method too";
 
-  /** Shorter than the 30 s after which each call starts. */
+  /** Shorter than the 30 s after which a call may stop waiting. */
   private static final Duration LIMIT = Duration.ofSeconds(25);
 
   /** Runs the work that it is given. */
@@ -67,6 +72,11 @@ class CallOrderTest extends LockFixture {
     @DistributedLock(name = "order:a", waitTime = "0s")
     public Flux<Integer> rows(int count) {
       return Flux.range(0, count);
+    }
+
+    @DistributedLock(name = "order:a", waitTime = "1m")
+    public <T> Flux<T> stream(Publisher<T> work) {
+      return Flux.from(work);
     }
 
     @DistributedLock(name = "book", kind = LockKind.READ, waitTime = "0s")
@@ -104,6 +114,9 @@ class CallOrderTest extends LockFixture {
   private final List<String> events = new CopyOnWriteArrayList<>();
   private final AnnotationConfigApplicationContext context =
       new AnnotationConfigApplicationContext();
+  private final VirtualTimeScheduler time = VirtualTimeScheduler.create();
+  private final CompletableFuture<Void> gate = new CompletableFuture<>();
+  private Schedulers.Snapshot realTime;
   private Work work;
 
   @BeforeEach
@@ -118,9 +131,50 @@ class CallOrderTest extends LockFixture {
 
   @AfterEach
   void stopApplication() {
+    gate.complete(null); // So that a test that has failed leaves no lock behind.
     try (context) {
       await().until(() -> context.getBean(ActiveCalls.class).count() == 0);
+    } finally {
+      if (realTime != null) {
+        Schedulers.resetFrom(realTime);
+      }
     }
+  }
+
+  /** Replaces only Reactor's timers, so that calls still change threads. */
+  private void useVirtualTime() {
+    realTime =
+        Schedulers.setFactoryWithSnapshot(
+            new Schedulers.Factory() {
+              @Override
+              public Scheduler newParallel(int parallelism, ThreadFactory threads) {
+                return time;
+              }
+            });
+  }
+
+  /** Starts a transaction whose calls are all made before it gets the lock "a". */
+  private <T> CompletableFuture<T> startBeforeTheGrant(Mono<T> calls) {
+    try (Lease elsewhere = holdElsewhere("order:a")) {
+      CompletableFuture<T> result = transactional(calls).toFuture();
+      elsewhere.release();
+      return result;
+    }
+  }
+
+  private void awaitCallAtGate() {
+    await().until(() -> gate.getNumberOfDependents() > 0);
+  }
+
+  /**
+   * Returns a call that reads a balance, emits the values, and then writes the balance plus one.
+   */
+  private <T> Flux<T> increment(Publisher<T> values) {
+    return work.stream(
+        database
+            .read(1)
+            .flatMapMany(
+                balance -> Flux.concat(values, database.write(1, balance + 1).then(Mono.empty()))));
   }
 
   private <T> Mono<T> with(int propagation, Mono<T> calls) {
@@ -263,15 +317,143 @@ class CallOrderTest extends LockFixture {
     assertThat(log).doesNotContain(OVERLAP);
   }
 
-  /** Takes 30 seconds. */
-  @Tag("slow")
   @Test
-  void callsThatWaitForEachOtherUnseen_overlapWithAWarning(CapturedOutput log) {
-    Mono<Void> both = meeting();
+  void walkOfATree_withOneFluxMethod_doesNotPause() {
+    // Would exceed the limit if each of the 40 parents delayed its first child by a second.
+    assertThat(inTransaction(descendants(4).count())).isEqualTo(120);
+  }
 
-    transactional(Mono.when(lock("a", both), lock("a", both))).block();
+  private Flux<Integer> descendants(int depth) {
+    return work.rows(depth == 0 ? 0 : 3)
+        .concatMap(child -> descendants(depth - 1).startWith(child));
+  }
 
-    await().untilAsserted(() -> assertThat(log).contains(OVERLAP));
+  @Test
+  void call_behindAFluxWithASlowSubscriber_losesNoUpdate(CapturedOutput log) {
+    useVirtualTime();
+    Flux<Long> slow =
+        increment(Mono.fromFuture(gate).thenMany(Flux.range(0, 400)))
+            .concatMap(row -> Mono.delay(Duration.ofMillis(100)));
+    CompletableFuture<Void> result = startBeforeTheGrant(Mono.when(slow, increment(Mono.empty())));
+    awaitCallAtGate();
+
+    gate.complete(null);
+    time.advanceTimeBy(Duration.ofSeconds(40));
+
+    assertThat(result).succeedsWithin(LIMIT);
+    assertThat(database.read(1).block()).isEqualTo(2);
+    assertThat(log).doesNotContain(OVERLAP);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {33, 599})
+  void call_behindASlowCall_losesNoUpdate(int seconds, CapturedOutput log) {
+    useVirtualTime();
+    CompletableFuture<Void> result =
+        startBeforeTheGrant(Mono.when(increment(Mono.fromFuture(gate)), increment(Mono.empty())));
+    awaitCallAtGate();
+
+    time.advanceTimeBy(Duration.ofSeconds(seconds));
+    gate.complete(null);
+
+    assertThat(result).succeedsWithin(LIMIT);
+    assertThat(database.read(1).block()).isEqualTo(2);
+    assertThat(log).doesNotContain(OVERLAP);
+  }
+
+  @Test
+  void call_thatHasWaitedForTenMinutes_isRefusedWithAdvice() {
+    useVirtualTime();
+    CompletableFuture<Void> result =
+        startBeforeTheGrant(Mono.when(increment(Mono.fromFuture(gate)), increment(Mono.empty())));
+    awaitCallAtGate();
+
+    time.advanceTimeBy(Duration.ofMinutes(10));
+
+    assertThat(result)
+        .failsWithin(LIMIT)
+        .withThrowableThat()
+        .havingCause()
+        .isInstanceOf(LockTimeoutException.class)
+        .withMessageContainingAll("order:a", "Work.stream", "same transaction", ADVICE);
+  }
+
+  @Test
+  void calls_behindARefusedCall_areRefusedUntilTheRunningCallEnds() {
+    useVirtualTime();
+    Mono<String> call = work.waiting().onErrorReturn(LockTimeoutException.class, "refused");
+    Flux<String> queued =
+        Flux.range(0, 2_000).flatMap(i -> call, 2_000).doOnComplete(() -> gate.complete(null));
+    CompletableFuture<List<String>> results =
+        startBeforeTheGrant(
+            Flux.merge(work.stream(Mono.fromFuture(gate).thenReturn("first")), queued)
+                .concatWith(call)
+                .distinctUntilChanged()
+                .collectList());
+    awaitCallAtGate();
+
+    time.advanceTimeBy(Duration.ofMinutes(10));
+
+    assertThat(results).succeedsWithin(LIMIT).isEqualTo(List.of("refused", "first", "done"));
+  }
+
+  @Test
+  void call_behindARefusedMultiLock_getsTheLockThatIsFree() {
+    useVirtualTime();
+    CompletableFuture<Void> result =
+        startBeforeTheGrant(
+            Mono.when(
+                work.stream(Mono.fromFuture(gate)),
+                lock("a b", Mono.error(new IllegalStateException("not refused")))
+                    .onErrorComplete(LockTimeoutException.class),
+                lock("b", Mono.fromRunnable(() -> gate.complete(null)))));
+    awaitCallAtGate();
+
+    time.advanceTimeBy(Duration.ofMinutes(10));
+
+    assertThat(result).succeedsWithin(LIMIT);
+  }
+
+  @Test
+  void callsThatWaitForEachOtherUnseen_afterTheGrant_overlapWithAWarning(CapturedOutput log) {
+    useVirtualTime();
+    Flux<Integer> shared = Flux.range(0, 100).publish().autoConnect(3);
+    Mono<Long> call = lock("a", shared.count().doOnSubscribe(any -> events.add("started")));
+    CompletableFuture<List<Long>> counts =
+        transactional(
+                work.waiting()
+                    .then(Mono.fromFuture(gate))
+                    .then(Flux.merge(call, call, call).collectList()))
+            .toFuture();
+    awaitCallAtGate();
+    gate.complete(null);
+
+    time.advanceTimeBy(Duration.ofSeconds(30));
+    await().until(() -> events.size() == 2);
+    time.advanceTimeBy(Duration.ofSeconds(30));
+
+    assertThat(counts).succeedsWithin(LIMIT).isEqualTo(List.of(100L, 100L, 100L));
+    assertThat(log).contains(OVERLAP, ADVICE);
+  }
+
+  @Test
+  void callsThatFeedEachOther_insideALockedMethod_doNotWait(CapturedOutput log) {
+    Flux<Long> counts =
+        work.rows(900).groupBy(row -> row % 3).flatMap(group -> lock("a", group.count()));
+
+    assertThat(inTransaction(lock("a", counts.collectList()))).containsExactly(300L, 300L, 300L);
+    assertThat(log).doesNotContain(OVERLAP);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"false, 2", "true, 1"})
+  void updates_insideALockedMethod_areKeptOnlyIfMadeOneAfterTheOther(
+      boolean isConcurrent, int balance) {
+    Flux<Void> call = increment(isConcurrent ? meeting() : noted(""));
+
+    inTransaction(lock("a", (isConcurrent ? call.mergeWith(call) : call.concatWith(call)).then()));
+
+    assertThat(database.read(1).block()).isEqualTo(balance);
   }
 
   @Test
