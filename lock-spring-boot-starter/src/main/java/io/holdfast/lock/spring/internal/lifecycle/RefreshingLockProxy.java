@@ -22,6 +22,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.locks.Lock;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.springframework.aop.support.AopUtils;
 
 /**
  * A lock that is created again for each use, by the method call that first created it, because the
@@ -77,11 +78,11 @@ public final class RefreshingLockProxy implements InvocationHandler {
       throws Throwable {
     Class<?> type = method.getReturnType();
     if (!TYPES.contains(type)) {
-      return RestartableLockClient.call(origin.get(), method, arguments);
+      return AopUtils.invokeJoinpointUsingReflection(origin.get(), method, arguments);
     }
     try {
       // Called once now, so that an invalid name is rejected here and not at the first use.
-      RestartableLockClient.call(origin.get(), method, arguments);
+      AopUtils.invokeJoinpointUsingReflection(origin.get(), method, arguments);
     } catch (BackendException notConnectedYet) {
       // Each use of the lock reports this until the client is connected.
     }
@@ -127,7 +128,8 @@ public final class RefreshingLockProxy implements InvocationHandler {
 
   private Object current() {
     try {
-      Object current = RestartableLockClient.call(origin.get(), factoryMethod, arguments);
+      Object current =
+          AopUtils.invokeJoinpointUsingReflection(origin.get(), factoryMethod, arguments);
       if (current == null) {
         throw new IllegalStateException(factoryMethod + " returned null");
       }
