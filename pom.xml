@@ -59,9 +59,8 @@
     <publish.url></publish.url>
     <publish.developer></publish.developer>
     <publish.email></publish.email>
-    <!-- Only the profile "release" builds the jars of Javadoc and sources. -->
+    <!-- Only the profile "release" builds the Javadoc jars. An IDE reads the Javadoc from the sources jars. -->
     <maven.javadoc.skip>true</maven.javadoc.skip>
-    <maven.source.skip>true</maven.source.skip>
 
     <!-- Published with the locks. Annotations: nothing at run time. -->
     <jspecify.version>1.0.0</jspecify.version>
@@ -854,13 +853,12 @@
     </profile>
     <profile>
       <!--
-        What a public repository requires beside the jars: their sources, Javadoc, a list of what they are
+        What a public repository requires beside the jars: their Javadoc, a list of what they are
         made of, and signatures; and POMs that need no parent. CONTRIBUTING.md says how to publish.
       -->
       <id>release</id>
       <properties>
         <maven.javadoc.skip>false</maven.javadoc.skip>
-        <maven.source.skip>false</maven.source.skip>
       </properties>
       <build>
         <plugins>
