@@ -122,7 +122,8 @@
     <coroutines.version>1.8.1</coroutines.version>
     <!-- A daemon takes longer to start than the compilation takes, and would outlive the build. -->
     <kotlin.compiler.daemon>false</kotlin.compiler.daemon>
-    <!-- "none" takes what has been compiled before. -->
+    <!-- "none" reuses the classes of the last build. Kotlin's incremental mode is no substitute: it keeps stale classes
+         after a change in another module, or after a build without that mode. -->
     <kotlin.phase>compile</kotlin.phase>
 
     <errorprone.version>2.42.0</errorprone.version>
