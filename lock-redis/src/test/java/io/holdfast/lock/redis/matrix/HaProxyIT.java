@@ -99,10 +99,7 @@ class HaProxyIT extends MatrixFixture {
 
   @Test
   void documentedConfigurationAndFailover_disturbNothing() throws Exception {
-    String page = Files.readString(operationsPage());
-    int start = page.indexOf("listen redis");
-    try (Workload service =
-        new Workload(behindProxy(page.substring(start, page.indexOf("```", start))))) {
+    try (Workload service = new Workload(behindProxy(documented()))) {
       run(setup.master(), "CLIENT PAUSE 30000 WRITE");
       setup.failOver();
 
@@ -132,5 +129,24 @@ class HaProxyIT extends MatrixFixture {
 
       assertThat(client.lock("job").acquire().isHeld()).isTrue();
     }
+  }
+
+  @Test
+  void documentedConfiguration_afterACrash_leadsToTheNewMaster() throws Exception {
+    LockClient client =
+        behindProxy(documented()).defaultOptions(ServerFixture.HELD_FOR_AN_HOUR).connect();
+    run(setup.sentinel, "SENTINEL SET main down-after-milliseconds 5000");
+
+    setup.master().kill();
+
+    try (client) {
+      assertThat(client.lock("job").acquire().isHeld()).isTrue();
+    }
+  }
+
+  private static String documented() throws IOException {
+    String page = Files.readString(operationsPage());
+    int start = page.indexOf("listen redis");
+    return page.substring(start, page.indexOf("```", start));
   }
 }

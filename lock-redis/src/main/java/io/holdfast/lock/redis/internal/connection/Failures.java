@@ -29,7 +29,7 @@ public final class Failures {
           "MASTERDOWN", "it is a replica that lost its master; wait for the failover",
           "CLUSTERDOWN", "the cluster is not serving; check that every slot is covered",
           "TRYAGAIN", "a slot is being moved; it is tried again",
-          "BUSY", "a script is running; find it with SLOWLOG or end it with SCRIPT KILL",
+          "BUSY", "a script is running; wait for it, or end it with SCRIPT KILL",
           "OOM", "its memory is full; raise maxmemory or free some",
           "MISCONF", "it cannot write to its disk; look at its log",
           "NOREPLICAS", "too few replicas are connected; see min-replicas-to-write");

@@ -57,7 +57,9 @@ final class DeploymentCheck {
               "eviction",
               "maxmemory-policy is %s: Redis may evict held locks when its memory is full."
                   .formatted(policy),
-              "Set maxmemory-policy noeviction, or give locks a server of their own."));
+              "Set maxmemory-policy noeviction, with which full memory stops new locks and other"
+                  + " writes. If Redis is also a cache, give locks a server of their own"
+                  + " instead."));
     }
   }
 
@@ -72,8 +74,9 @@ final class DeploymentCheck {
           new Hazard(
               "persistence",
               "appendonly is off: a restart loses the locks that are held.",
-              "Set appendonly yes and appendfsync always, or restart only when the longest lease"
-                  + " time has passed."));
+              "Set appendonly yes and appendfsync always, first with CONFIG SET: if only the"
+                  + " configuration file changes, Redis restarts empty. Or keep Redis stopped for"
+                  + " the longest lease time at each restart."));
     } else if (!"always".equals(directives.getOrDefault("appendfsync", "always"))) {
       found.add(
           new Hazard(
@@ -105,11 +108,11 @@ final class DeploymentCheck {
               "Check fencing tokens in the protected resource. "
                   + (count.equals("1")
                       ? "Keep min-replicas-to-write 0 unless you add a second replica: a higher"
-                            + " value stops all locks after a failover, until the old master is"
-                            + " back."
+                          + " value stops all locks after a failover, until the old master is"
+                          + " back."
                       : "To reduce the risk, set min-replicas-to-write 1 and min-replicas-max-lag"
-                            + " 10 on all servers. That stops all locks and other writes while the"
-                            + " master has no replica.")));
+                          + " 10 on all servers. That stops all locks and other writes while the"
+                          + " master has no replica.")));
     }
   }
 
