@@ -146,6 +146,29 @@ abstract class FencedTransactionContract {
     assertThatThrownBy(work::run).isInstanceOf(StaleFencingTokenException.class);
   }
 
+  /**
+   * Pauses a holder that has locked a row, until the next holder has written that row.
+   *
+   * @param timeout sets the timeout that docs/fencing.md names
+   */
+  void assertPausedHolderIsEnded(String timeout, Class<?> failure) {
+    books.write("first");
+    JdbcTemplate next = new JdbcTemplate(pool(ledger.getJdbcUrl()));
+
+    assertThatThrownBy(
+            () ->
+                books.inTransaction(
+                    () -> {
+                      jdbc.update("UPDATE entry SET text = 'paused'");
+                      jdbc.execute(timeout);
+                      books.overtake(
+                          () -> next.update("UPDATE entry SET text = 'next' WHERE text = 'first'"));
+                    }))
+        .isInstanceOf(failure);
+
+    assertThat(books.entries()).containsExactly("next");
+  }
+
   @Test
   void claim_isCommittedBeforeTheFirstRead() {
     JdbcTemplate unfenced = new JdbcTemplate(pool(ledger.getJdbcUrl()));

@@ -4,7 +4,9 @@ import io.holdfast.lock.fencing.MariaDbServer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
+import org.springframework.dao.DataAccessException;
 import org.springframework.test.annotation.DirtiesContext;
 import org.springframework.test.context.DynamicPropertyRegistry;
 import org.springframework.test.context.DynamicPropertySource;
@@ -35,5 +37,10 @@ class MariaDbFencedTransactionIT extends MySqlContract {
   String waitingSessions() {
     return "SELECT variable_value FROM information_schema.global_status"
         + " WHERE variable_name = 'INNODB_ROW_LOCK_CURRENT_WAITS'";
+  }
+
+  @Test
+  void pausedHolder_withTheAdvisedTimeout_failsAndUnblocksTheNextOne() {
+    assertPausedHolderIsEnded("SET idle_transaction_timeout = 1", DataAccessException.class);
   }
 }

@@ -9,9 +9,11 @@ import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.springframework.dao.DataAccessException;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.test.annotation.DirtiesContext;
 import org.springframework.test.context.DynamicPropertyRegistry;
@@ -71,5 +73,10 @@ class MySqlFencedTransactionIT extends MySqlContract {
   private static long statementsOf(DataSource session) {
     return new JdbcTemplate(session)
         .queryForObject("SHOW SESSION STATUS LIKE 'Questions'", (row, index) -> row.getLong(2));
+  }
+
+  @Test
+  void pausedHolder_withTheAdvisedTimeout_failsAndUnblocksTheNextOne() {
+    assertPausedHolderIsEnded("SET wait_timeout = 1", DataAccessException.class);
   }
 }

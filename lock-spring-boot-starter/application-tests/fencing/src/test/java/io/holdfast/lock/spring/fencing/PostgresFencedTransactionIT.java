@@ -47,6 +47,7 @@ import org.springframework.test.annotation.DirtiesContext;
 import org.springframework.test.context.DynamicPropertyRegistry;
 import org.springframework.test.context.DynamicPropertySource;
 import org.springframework.transaction.TransactionException;
+import org.springframework.transaction.TransactionSystemException;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /** Runs the contract on a real PostgreSQL server. */
@@ -555,5 +556,11 @@ class PostgresFencedTransactionIT extends RandomProgramContract {
         };
 
     books.inTransaction(() -> assertThat(jdbc.execute(threshold)).isPositive());
+  }
+
+  @Test
+  void pausedHolder_withTheAdvisedTimeout_failsAndUnblocksTheNextOne() {
+    assertPausedHolderIsEnded(
+        "SET idle_in_transaction_session_timeout = 1000", TransactionSystemException.class);
   }
 }
