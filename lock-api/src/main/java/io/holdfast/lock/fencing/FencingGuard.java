@@ -34,6 +34,18 @@ import javax.sql.DataSource;
  * read lock and the permits of a semaphore have several holders at once, so their tokens must not
  * be checked.
  *
+ * <p>Instead of using a guard, you can store the token of the last writer in each row of your data:
+ *
+ * <pre>{@code
+ * ALTER TABLE orders ADD COLUMN fence BIGINT NOT NULL DEFAULT 0;
+ * UPDATE orders SET state = ?, fence = ? WHERE id = ? AND fence <= ?;
+ * }</pre>
+ *
+ * <p>Pass {@code lease.fencingToken()} for both {@code fence} parameters, and roll back if the
+ * update changes no row. This protection is weaker than the token table, because nothing is claimed
+ * before the read. An older holder can still write between the newer holder's read and write, and
+ * that update is lost.
+ *
  * <p>By default, HSQLDB ignores trailing blanks. Two locks whose names differ only in trailing
  * blanks share a row there, and can reject each other's holders.
  */

@@ -301,23 +301,6 @@ abstract class FencingGuardContract {
         .hasMessageContainingAll("absent");
   }
 
-  /** The statement of docs/reference/fencing.md. */
-  @Test
-  void oldRows_areDeletedByTheirTokens() throws SQLException {
-    long day = 86_400_000_000L;
-    guard.check(connection, "old", 100 * day);
-    guard.check(connection, "recent", 102 * day);
-    guard.check(connection, "newest", 108 * day);
-    try (var statement = connection.createStatement()) {
-      assertThat(
-              statement.executeUpdate(
-                  "DELETE FROM holdfast_fence WHERE token < (SELECT newest FROM (SELECT MAX(token)"
-                      + " AS newest FROM holdfast_fence) tokens) - 604800000000"))
-          .isEqualTo(1);
-    }
-    connection.commit();
-  }
-
   @Test
   void compare_afterTheOwnClaim_letsTheTransactionCommit() throws Exception {
     Lease lease = holders.next(ORDER);

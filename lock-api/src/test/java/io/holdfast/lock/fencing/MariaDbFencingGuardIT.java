@@ -18,7 +18,8 @@ import org.junit.jupiter.api.condition.EnabledIf;
     value = "io.holdfast.lock.fencing.MariaDbServer#isAvailable",
     disabledReason = "MariaDB is not installed")
 @Tag("ci")
-class MariaDbFencingGuardIT extends FencingGuardContract implements CheckTimeoutContract {
+class MariaDbFencingGuardIT extends FencingGuardContract
+    implements CheckTimeoutContract, OldRowsContract {
 
   private static MariaDbServer server;
 

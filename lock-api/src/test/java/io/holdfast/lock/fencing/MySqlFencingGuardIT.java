@@ -23,7 +23,8 @@ import org.junit.jupiter.api.condition.EnabledIf;
     value = "io.holdfast.lock.fencing.MySqlServer#isAvailable",
     disabledReason = "MySQL is not installed")
 @Tag("ci")
-class MySqlFencingGuardIT extends FencingGuardContract implements CheckTimeoutContract {
+class MySqlFencingGuardIT extends FencingGuardContract
+    implements CheckTimeoutContract, OldRowsContract {
 
   private static MySqlServer server;
   private static String url;

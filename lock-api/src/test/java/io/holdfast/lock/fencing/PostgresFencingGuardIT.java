@@ -26,7 +26,7 @@ import org.junit.jupiter.api.condition.EnabledIf;
     value = "io.holdfast.lock.fencing.PostgresCluster#isAvailable",
     disabledReason = "PostgreSQL is not installed")
 class PostgresFencingGuardIT extends FencingGuardContract
-    implements CheckTimeoutContract, OutdatedSnapshotContract {
+    implements CheckTimeoutContract, OldRowsContract, OutdatedSnapshotContract {
 
   private static PostgresCluster postgres;
 
@@ -120,6 +120,23 @@ class PostgresFencingGuardIT extends FencingGuardContract
           .until(() -> waiter.getState() == Thread.State.TIMED_WAITING);
       guard.claim(primary, lease);
       assertThat(waiting.get(1, TimeUnit.MINUTES)).isTrue();
+    }
+  }
+
+  @Test
+  void documentedPrivileges_sufficeToClaimAndCompare() throws Exception {
+    FencingGuard guard = FencingGuard.create();
+    try (Holders holders = new Holders();
+        Connection user = connect();
+        Statement sql = user.createStatement()) {
+      sql.execute("CREATE ROLE app; GRANT SELECT, INSERT, UPDATE ON holdfast_fence TO app");
+      sql.execute("SET ROLE app");
+      Lease lease = holders.next("books");
+
+      guard.claim(user, lease);
+      user.setAutoCommit(false);
+
+      assertThatCode(() -> guard.compare(user, lease)).doesNotThrowAnyException();
     }
   }
 }

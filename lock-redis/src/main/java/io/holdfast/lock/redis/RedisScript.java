@@ -69,8 +69,19 @@ public final class RedisScript {
 
   /**
    * Returns a script that writes data in Redis, unless a higher fencing token has already been used
-   * for that data. Run the script with your own Redis client; see guarded-write.lua and
-   * docs/reference/fencing.md.
+   * for that data. Run the script with your own Redis client. It sets a string:
+   *
+   * <pre>{@code
+   * String[] keys = {"{order:42}", "{order:42}:fence"};  // the data, and its last token
+   * String token = Long.toString(lease.fencingToken());
+   * String script = RedisScript.guardedWrite().text();
+   *
+   * List<Long> reply = redis.eval(script, ScriptOutputType.MULTI, keys, token, "shipped", "0");
+   * boolean written = reply.get(0) == 1;
+   * }</pre>
+   *
+   * <p>The last argument is the value's time to live in milliseconds, or 0 for no expiry. The
+   * script checks only writes, and a failover may lose both keys.
    */
   public static RedisScript guardedWrite() {
     return GUARDED_WRITE;

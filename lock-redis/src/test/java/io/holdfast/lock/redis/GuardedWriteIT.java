@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
-/** The guarded write from docs/reference/fencing.md, run by the caller's own Redis client. */
+/** The guarded write of {@link RedisScript}, run by the caller's own Redis client. */
 class GuardedWriteIT {
 
   @Nested

@@ -68,9 +68,9 @@ class HaProxyIT extends MatrixFixture {
   }
 
   /** The modules that run this test are at different depths. */
-  private static Path operationsPage() {
+  private static Path maintenancePage() {
     return Stream.iterate(Path.of("").toAbsolutePath(), Objects::nonNull, Path::getParent)
-        .map(folder -> folder.resolve("docs/operations.md"))
+        .map(folder -> folder.resolve("docs/maintenance.md"))
         .filter(Files::exists)
         .findFirst()
         .orElseThrow();
@@ -145,7 +145,7 @@ class HaProxyIT extends MatrixFixture {
   }
 
   private static String documented() throws IOException {
-    String page = Files.readString(operationsPage());
+    String page = Files.readString(maintenancePage());
     int start = page.indexOf("listen redis");
     return page.substring(start, page.indexOf("```", start));
   }

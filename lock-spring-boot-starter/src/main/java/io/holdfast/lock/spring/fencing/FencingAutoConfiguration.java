@@ -27,9 +27,56 @@ import org.springframework.util.function.SingletonSupplier;
  * Checks the fencing tokens of {@link io.holdfast.lock.spring.DistributedLock#fenced() fenced}
  * methods in their database transactions. Without such methods it changes nothing.
  *
- * <p>docs/reference/fencing.md describes the common cases. The following sections list the rare
- * cases. In an application without this auto-configuration, nothing is fenced, and a call of a
- * fenced method logs a warning.
+ * <p>docs/fencing.md describes the common cases. The following sections list the rare cases. In an
+ * application without this auto-configuration, nothing is fenced, and a call of a fenced method
+ * logs a warning.
+ *
+ * <h2>Tested setups</h2>
+ *
+ * <p>A fenced method may use one transaction, several transactions or auto-commit mode.
+ *
+ * <ul>
+ *   <li>Databases: PostgreSQL (also through PgBouncer), MySQL, MariaDB and H2. Support for SQL
+ *       Server, Oracle, Db2, HSQLDB and TiDB follows their documentation, but is untested. A
+ *       database that is only compatible may not be safe. CockroachDB, for example, commits before
+ *       DDL statements.
+ *   <li>Data access: plain JDBC, {@code JdbcTemplate}, Hibernate with Spring Data JPA, jOOQ,
+ *       MyBatis and Spring Batch.
+ *   <li>Data sources: HikariCP, Druid, and Spring's routing and lazy data sources, also after a
+ *       Spring Cloud refresh.
+ *   <li>With a warning: Hibernate's caches, MyBatis's second-level cache, dynamic-datasource's
+ *       {@code @DSTransactional} and ShardingSphere-JDBC.
+ * </ul>
+ *
+ * <h2>What fails</h2>
+ *
+ * <p>Startup fails if a fenced method:
+ *
+ * <ul>
+ *   <li>is reactive or a {@code suspend} function;
+ *   <li>has a {@code READ} or {@code PERMIT} lock, which several calls can hold at once;
+ *   <li>uses a transaction manager without a {@code DataSource}, as with JTA;
+ *   <li>is in an application that has no {@code DataSource} bean;
+ *   <li>has no token table in the database of its transaction manager;
+ *   <li>uses a quorum with {@code holdfast.lock.redlock.fencing=false}.
+ * </ul>
+ *
+ * <p>A call fails if the method:
+ *
+ * <ul>
+ *   <li>writes to a database that is read-only or lacks the table;
+ *   <li>sends {@code BEGIN} as SQL text in auto-commit mode;
+ *   <li>on MySQL or MariaDB, sends {@code LOCK TABLES} without including the token table;
+ *   <li>on MySQL or MariaDB, uses {@code ROW_COUNT()}, {@code FOUND_ROWS()} or {@code SHOW
+ *       WARNINGS} after a write in auto-commit mode. Use the update count, {@code
+ *       Statement.getWarnings()} or a transaction instead.
+ * </ul>
+ *
+ * <h2>Cost</h2>
+ *
+ * <p>For each lock, fencing adds one statement with its own commit. Each further connection that
+ * the call takes from the pool costs one query. Each commit also costs one query, unless the
+ * transaction is read-only.
  *
  * <h2>When the token is compared</h2>
  *
@@ -63,6 +110,36 @@ import org.springframework.util.function.SingletonSupplier;
  * {@code LeaseLostException}.
  *
  * <h2>A transaction that began before the lock</h2>
+ *
+ * <p>If a transaction has already executed a statement, a commit of the claim would also commit the
+ * caller's work. The token is therefore stored inside the transaction, which is called a late
+ * claim. That also happens when a loop locks a second key, or when one fenced method calls another.
+ * A late claim has these limits:
+ *
+ * <ul>
+ *   <li>It needs {@code READ COMMITTED}, on PostgreSQL, MySQL, MariaDB or H2. Otherwise the
+ *       transaction's next statement throws an {@code IllegalStateException}. With JPA, that may
+ *       happen as late as the commit, after the method has had its other side effects.
+ *   <li>The token's row stays locked until the transaction ends. A paused holder therefore blocks
+ *       the next holder.
+ *   <li>The method cannot write to the same database in a second transaction. This rules out an
+ *       audit log with {@code REQUIRES_NEW}. It also rules out table-based ID generators, which
+ *       Hibernate uses on MySQL unless the strategy is {@code IDENTITY}.
+ *   <li>A rollback undoes the claim. If the method rolls back the transaction and then continues,
+ *       it must read its data again.
+ *   <li>A read-only transaction cannot claim. The method then reads without protection, and
+ *       Holdfast logs a warning.
+ *   <li>A loop over thousands of keys can get slow. Its cost is quadratic if the transaction is
+ *       read-only or belongs to a test, or if each iteration also runs an inner transaction. Split
+ *       such a loop into several transactions.
+ * </ul>
+ *
+ * <p>{@code REQUIRES_NEW} on the fenced method is not a general fix, and entities that the caller
+ * has already loaded can overwrite its writes.
+ *
+ * <p>A {@code @Transactional} test with {@code @AutoConfigureInMemoryLocks} or
+ * {@code @AutoConfigureNoOpLocks} makes no late claims, so it can pass where production would fail.
+ * To test these limits, remove {@code @Transactional} from the test.
  *
  * <p>Above READ COMMITTED, the next statement of such a transaction fails, even if the transaction
  * has only written so far. The call is not always rejected in advance, because a method that
@@ -98,10 +175,12 @@ import org.springframework.util.function.SingletonSupplier;
  * for the next statement and a warning is logged, unless the method suspends that transaction. The
  * cache of the caller's MyBatis session is cleared before the method runs.
  *
- * <p>To find the primary of a replica, Holdfast tries the database of the transaction manager, and
- * each {@code DataSource} bean with the same database name as the replica. Holdfast never takes a
- * second connection from the replica's own pool, so a database that has become read-only can still
- * be read.
+ * <p>The token is stored in the database and schema where the transaction runs its first statement
+ * under the lock. A read from a replica waits until the token has arrived from the primary. To find
+ * the primary of a replica, Holdfast tries the database of the transaction manager, and each {@code
+ * DataSource} bean with the same database name as the replica. Holdfast never takes a second
+ * connection from the replica's own pool, so a database that has become read-only can still be
+ * read.
  *
  * <h2>Unwrapped objects</h2>
  *
@@ -119,6 +198,9 @@ import org.springframework.util.function.SingletonSupplier;
  * <h2>Not covered, with a warning</h2>
  *
  * <ul>
+ *   <li>Work that continues after the method has returned a future, R2DBC, a per-process JPA cache,
+ *       entities that Hibernate has loaded before the lock, and a database or shard without the
+ *       table.
  *   <li>A second transaction manager without a {@code DataSource}, and a {@code DataSource} that is
  *       not a bean, if the starter finds the {@code DataSource} behind a bean.
  *   <li>Tables that cannot roll back, such as MyISAM or Aria tables. Only the current database of
@@ -151,6 +233,8 @@ import org.springframework.util.function.SingletonSupplier;
  *   <li>MyBatis's caches in a session that the application opened itself before the lock, in a
  *       mapper that is first registered during the call, or if neither the {@code
  *       SqlSessionFactory} nor the {@code SqlSessionTemplate} is a bean.
+ *   <li>A pool that is not a bean, if the method uses the pool directly.
+ *   <li>Clusters with several primaries, because their row locks are local to one primary.
  *   <li>A view that hides a writing function.
  * </ul>
  *

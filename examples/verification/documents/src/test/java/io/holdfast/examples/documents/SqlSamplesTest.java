@@ -3,6 +3,7 @@ package io.holdfast.examples.documents;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.lock.fencing.FencingGuard;
+import java.nio.file.Files;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.PreparedStatement;
@@ -13,7 +14,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Runs the SQL in the documents. */
+/** Runs the SQL in the documents. OldRowsContract runs the statements that need a real database. */
 class SqlSamplesTest {
 
   private Connection connection;
@@ -42,6 +43,8 @@ class SqlSamplesTest {
 
   private static List<String> statements(Document document) {
     return document.code("sql").stream()
+        .filter(
+            block -> !block.matches("(?s)-- (PostgreSQL|MariaDB).*DELETE FROM holdfast_fence.*"))
         .flatMap(block -> Stream.of(block.split(";")))
         .filter(statement -> !statement.isBlank())
         .toList();
@@ -57,7 +60,7 @@ class SqlSamplesTest {
         count++;
       }
     }
-    assertThat(count).isGreaterThanOrEqualTo(3);
+    assertThat(count).isPositive();
   }
 
   @Test
@@ -67,10 +70,17 @@ class SqlSamplesTest {
   }
 
   @Test
-  void ownColumn_refusesOlderHolder() throws SQLException {
-    List<String> statements = statements(Document.named("docs/reference/fencing.md"));
-    update(statements.get(1));
-    String write = statements.get(2);
+  void ownColumn_refusesOlderHolder() throws Exception {
+    List<String> statements =
+        Files.readAllLines(
+                Repository.ROOT.resolve(
+                    "lock-api/src/main/java/io/holdfast/lock/fencing/FencingGuard.java"))
+            .stream()
+            .filter(line -> line.matches(" \\* (ALTER TABLE|UPDATE) orders .*"))
+            .map(line -> line.substring(" * ".length()))
+            .toList();
+    update(statements.get(0));
+    String write = statements.get(1);
 
     assertThat(update(write, "paid", 2, 42, 2)).isOne();
     assertThat(update(write, "late", 1, 42, 1)).isZero();
