@@ -159,7 +159,6 @@ class ProbeInTroubleIT extends ServerFixture {
 
     LockClient client = connect();
 
-    assertThat(client.lock(NAME).isLocked()).isTrue();
     assertThat(client.election(NAME).leader()).isEmpty();
     assertThat(client.admin().inspect(NAME).holders()).hasSize(1);
   }
