@@ -58,7 +58,61 @@ import org.springframework.core.annotation.AliasFor;
  * or {@code Flux} on another thread, as {@code @Retryable} does, does not turn a scheduled call
  * into a direct call.
  *
+ * <p>Each of several {@code @Scheduled} annotations has its own period. If two cron expressions
+ * match the same time, the job runs once. While instances with an old and a new schedule run side
+ * by side, a {@code fixedRate} or {@code fixedDelay} job uses the shorter period, and a cron job
+ * runs at the times of both expressions. Holdfast recognizes a job's task by its name, or by its
+ * schedule if the task is wrapped.
+ *
+ * <h2>Checks at startup</h2>
+ *
+ * <p>The startup, or the creation of a lazy bean, fails with an explanation in these cases:
+ *
+ * <ul>
+ *   <li>The method has no {@code @Scheduled} with {@code cron}, {@code fixedRate} or {@code
+ *       fixedDelay}, or has two with the same rate or delay.
+ *   <li>The method is {@code @Async}, or also has {@link DistributedLock}.
+ *   <li>Two jobs have the same name, or a name is not a valid lock name.
+ *   <li>A {@code SchedulingConfigurer} replaces the scheduler after Holdfast has wrapped it. Give
+ *       that configurer an {@code @Order}.
+ *   <li>{@code catchUp} is invalid, is set without a cron schedule, or is missing beside {@code
+ *       repeatIfCutOff}.
+ * </ul>
+ *
+ * <p>A job that is a method of a {@code SchedulingConfigurer} and has no enabled schedule gets a
+ * warning.
+ *
+ * <h2>Results</h2>
+ *
+ * <p>The actuator endpoint and the meters show a run as {@code SUCCEEDED}, or with one of these
+ * results:
+ *
+ * <ul>
+ *   <li>{@code RUNNING}: the run is in progress. Code can check that with {@code
+ *       locks.reentrantLock(name).isLocked()}.
+ *   <li>{@code FAILED}: the method threw an exception. The endpoint shows its class, and its
+ *       message is in the log of that instance.
+ *   <li>{@code LEASE_LOST}: the run lost its lock before it completed.
+ *   <li>{@code CUT_OFF}: the run was cancelled, or its end was not recorded because the instance
+ *       died or lost its connection. With {@code catchUp}, a run that a shutdown interrupts also
+ *       has this result.
+ * </ul>
+ *
+ * <p>A skipped call has one of these reasons:
+ *
+ * <ul>
+ *   <li>{@code NOT_DUE}: the job has already run in this period, which is the usual case.
+ *   <li>{@code STILL_RUNNING}: the previous run is still in progress.
+ *   <li>{@code LOCKED}: other code held the lock for too long. Holdfast logs a warning.
+ *   <li>{@code UNAVAILABLE}: Redis was unavailable for too long. Spring logs the exception.
+ * </ul>
+ *
  * <h2>Failures</h2>
+ *
+ * <p>After a crash, the lock expires after the lease time. A held lock is retried like an
+ * unavailable Redis. A job that keeps retrying reports the failure when a {@code cron} job would
+ * give up. A starting instance warns of a missed cron time, and any instance warns of a run that is
+ * late by a whole period.
  *
  * <p>An instance that is stopping starts no run. After a failed run, the instance delays its next
  * call by a twentieth of the period, and at most 5 seconds, so that a healthy instance takes over.
@@ -79,13 +133,14 @@ import org.springframework.core.annotation.AliasFor;
  *
  * <h2>Clocks</h2>
  *
- * <p>A {@code cron} job runs when the first instance fires, if that instance's clock is at most a
- * minute ahead of Redis's clock. An instance that is further ahead logs a warning, and calls again
- * at the scheduled time by Redis's clock. An instance whose clock is late runs the job only if no
- * instance has run that time or a later time. Schedules with several times a minute are an
- * exception: if all instances miss 03:00:00 and one instance runs 03:00:10, an instance that is 20
- * seconds late still runs 03:00:00. That instance may skip the time if the clock is late by a
- * minute or more, or if about eight later times have run.
+ * <p>{@code fixedRate} and {@code fixedDelay} use Redis's clock. Spring computes the times of a
+ * {@code cron} job, including daylight saving time. Such a job runs when the first instance fires,
+ * if that instance's clock is at most a minute ahead of Redis's clock. An instance that is further
+ * ahead logs a warning, and calls again at the scheduled time by Redis's clock. An instance whose
+ * clock is late runs the job only if no instance has run that time or a later time. Schedules with
+ * several times a minute are an exception: if all instances miss 03:00:00 and one instance runs
+ * 03:00:10, an instance that is 20 seconds late still runs 03:00:00. That instance may skip the
+ * time if the clock is late by a minute or more, or if about eight later times have run.
  *
  * <p>In tests, {@code @AutoConfigureInMemoryLocks} keeps the job's record in memory. With
  * {@code @AutoConfigureNoOpLocks}, every call runs.
@@ -122,7 +177,7 @@ public @interface DistributedJob {
    * several cron expressions, that is the latest time of one of them.
    *
    * <p>A time that passes during the previous run is skipped. It counts as missed if that run never
-   * records its end, because nobody knows when the run stopped. The limit does not apply to
+   * records its end, because Redis does not show when it stopped. The limit does not apply to
    * Spring's own call, which is late if the scheduler is busy or the instance's clock is late.
    *
    * <p>A starting instance makes up nothing unless Redis has a run of the same expression in the

@@ -39,7 +39,7 @@ import org.springframework.scheduling.config.ScheduledTaskRegistrar;
 import org.springframework.scheduling.support.CronExpression;
 import org.springframework.scheduling.support.ScheduledMethodRunnable;
 
-/** Runs the samples of docs/jobs.md and docs/reference/jobs.md. */
+/** Runs the samples of docs/jobs.md and the recipe for schedules from a database. */
 class JobSamplesTest {
 
   private final InMemoryRedis redis = InMemoryRedis.start();
@@ -74,6 +74,16 @@ class JobSamplesTest {
     @DistributedJob(name = "nightly-report", maxHold = "2h")
     public void report() {
       reports.send();
+    }
+  }
+
+  class Invoicing {
+    private final Reports invoices = reports;
+
+    @Scheduled(cron = "0 0 3 * * *", zone = "UTC")
+    @DistributedJob(name = "invoices", catchUp = "6h", repeatIfCutOff = true)
+    public void sendInvoices() {
+      invoices.send();
     }
   }
 
@@ -175,6 +185,13 @@ class JobSamplesTest {
   @Test
   void nightlyJob_canBeCalledByATest() {
     start(Nightly.class, Nightly::new).report();
+
+    assertThat(reports.sent).isNotEmpty();
+  }
+
+  @Test
+  void jobThatCatchesUp_canBeCalledByATest() {
+    start(Invoicing.class, Invoicing::new).sendInvoices();
 
     assertThat(reports.sent).isNotEmpty();
   }

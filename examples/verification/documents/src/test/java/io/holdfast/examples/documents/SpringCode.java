@@ -34,7 +34,7 @@ final class SpringCode {
     public void pack(Order order) {}
   }
 
-  /** A job with the default name of docs/reference/jobs.md. */
+  /** A job with the default name of docs/jobs.md. */
   static class NightlyReport {
 
     private final Reports reports;
