@@ -279,13 +279,18 @@ final class JobTimer {
 
   /** Reports the last failure in a task, so that it reaches the scheduler's error handler. */
   private void report(Job job, @Nullable Retry state) {
-    if (state != null && state.failure != null) {
-      LockException failure = state.failure;
-      JobTick tick = state.tick;
-      long millis = TimeUnit.NANOSECONDS.toMillis(job.nanoTime() - state.beginNanos);
-      Duration time = tick.catchUp().isOn() ? Duration.ofMillis(millis) : tick.retryTime();
-      newStep(step -> job.giveUp(failure, tick, time)).schedule(0);
+    LockException failure;
+    JobTick tick;
+    synchronized (this) {
+      if (state == null || state.failure == null) {
+        return;
+      }
+      failure = state.failure;
+      tick = state.tick;
     }
+    long millis = TimeUnit.NANOSECONDS.toMillis(job.nanoTime() - state.beginNanos);
+    Duration time = tick.catchUp().isOn() ? Duration.ofMillis(millis) : tick.retryTime();
+    newStep(step -> job.giveUp(failure, tick, time)).schedule(0);
   }
 
   private void read(Task step, Job job, @Nullable LockException last) {
