@@ -144,7 +144,7 @@ public final class LockVerification
     verified = true;
     types.clear();
     proxies.clear();
-    // These settings only matter for the next holder, and no-op locks exclude nobody.
+    // These settings only matter for the next holder, and no-op locks exclude no call.
     if (!operations.isEmpty() && TestLocks.of(beans) != TestLocks.NO_OP) {
       warnOfOpenInView();
       caches.start(advisor.mistakes());
