@@ -159,6 +159,7 @@ class ProbeInTroubleIT extends ServerFixture {
 
     LockClient client = connect();
 
+    assertThat(client.lock(NAME).asReentrantLock().isLocked()).isTrue();
     assertThat(client.election(NAME).leader()).isEmpty();
     assertThat(client.admin().inspect(NAME).holders()).hasSize(1);
   }
