@@ -1,5 +1,6 @@
 package io.holdfast.lock.redis.internal.address;
 
+import io.holdfast.lock.engine.runtime.Stages;
 import io.holdfast.lock.redis.internal.connection.Failures;
 import io.holdfast.lock.redis.internal.connection.IoThreads;
 import io.holdfast.lock.redis.internal.connection.ServerConnection;
@@ -9,24 +10,32 @@ import io.lettuce.core.RedisConnectionStateListener;
 import io.netty.resolver.AddressResolver;
 import io.netty.resolver.AddressResolverGroup;
 import io.netty.util.concurrent.EventExecutor;
+import io.netty.util.concurrent.EventExecutorGroup;
 import io.netty.util.concurrent.Future;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.net.UnknownHostException;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.WeakHashMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * Finds the address that a connection has reached, and the addresses that its host name has now.
  * Also works with the caller's own Lettuce client, which does not reveal its URI.
  */
 public final class HostLookup implements RedisConnectionStateListener, AutoCloseable {
+
+  /** The lookups of Netty's DNS resolver that are in progress, with their threads. */
+  private static final Map<CompletionStage<?>, EventExecutor> DNS_LOOKUPS =
+      new ConcurrentHashMap<>();
 
   private final AbstractRedisClient client;
   private final AddressResolverGroup<?> resolvers;
@@ -67,6 +76,10 @@ public final class HostLookup implements RedisConnectionStateListener, AutoClose
       AddressResolverGroup<?> resolvers, EventExecutor ioThread, InetSocketAddress name) {
     AddressResolver<?> resolver = resolvers.getResolver(ioThread);
     CompletionStage<List<? extends SocketAddress>> all = stageOf(resolver.resolveAll(name));
+    if (resolvers.getClass().getName().startsWith("io.netty.resolver.dns.")) { // Optional.
+      DNS_LOOKUPS.put(all, ioThread);
+      all.whenComplete((found, failure) -> DNS_LOOKUPS.remove(all));
+    }
     return all.exceptionally(
             failure -> {
               if (Failures.root(failure) instanceof UnknownHostException) {
@@ -81,6 +94,18 @@ public final class HostLookup implements RedisConnectionStateListener, AutoClose
                     ? stageOf(resolver.resolve(name)).thenApply(one -> List.of(named(name, one)))
                     : CompletableFuture.completedStage(
                         found.stream().map(one -> named(name, one)).distinct().toList()));
+  }
+
+  /**
+   * Completes when these threads may end. Netty's DNS resolver makes all lookups of a name in this
+   * JVM wait for the one that is in progress. If its thread ends first, the name is never resolved
+   * again.
+   */
+  public static CompletableFuture<Void> endOfLookups(EventExecutorGroup ioThreads) {
+    Set<EventExecutor> threads = new HashSet<>();
+    ioThreads.forEach(threads::add);
+    return Stages.allOf(
+        DNS_LOOKUPS.keySet().stream().filter(lookup -> threads.contains(DNS_LOOKUPS.get(lookup))));
   }
 
   /** Returns a stage that completes with the result of a lookup. */

@@ -2,6 +2,7 @@ package io.holdfast.lock.redis.internal.startup;
 
 import io.holdfast.lock.engine.runtime.RunningTime;
 import io.holdfast.lock.redis.internal.address.ClusterResolver;
+import io.holdfast.lock.redis.internal.address.HostLookup;
 import io.holdfast.lock.redis.internal.address.HostNames;
 import io.holdfast.lock.redis.internal.address.JvmResolver;
 import io.holdfast.lock.redis.internal.address.NewConnection;
@@ -40,6 +41,7 @@ import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -284,7 +286,23 @@ final class ClientThreads {
       }
       timer.stop();
       shutDown(computation);
-      io.groups.values().forEach(Pool::shutDown);
+      io.groups.values().forEach(Pool::shutDownAfterLookups);
+    }
+
+    /** Does not wait for a lookup, which ends at the resolver's own timeout. */
+    private static void shutDownAfterLookups(EventExecutorGroup threads) {
+      CompletableFuture<Void> lookups = HostLookup.endOfLookups(threads);
+      if (lookups.isDone()) {
+        shutDown(threads);
+      } else {
+        var unused =
+            lookups.whenComplete(
+                (ended, failure) -> {
+                  var unusedEnd =
+                      threads.shutdownGracefully(
+                          0, SHUTDOWN_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+                });
+      }
     }
 
     private static void shutDown(EventExecutorGroup threads) {
