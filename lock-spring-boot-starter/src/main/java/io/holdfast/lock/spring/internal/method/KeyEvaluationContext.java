@@ -6,30 +6,18 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.springframework.core.KotlinDetector;
-import org.springframework.expression.BeanResolver;
-import org.springframework.expression.ConstructorResolver;
-import org.springframework.expression.EvaluationContext;
-import org.springframework.expression.MethodResolver;
-import org.springframework.expression.OperatorOverloader;
 import org.springframework.expression.PropertyAccessor;
-import org.springframework.expression.TypeComparator;
-import org.springframework.expression.TypeConverter;
-import org.springframework.expression.TypeLocator;
-import org.springframework.expression.TypedValue;
 import org.springframework.expression.spel.support.StandardEvaluationContext;
 
 /**
- * The SpEL context of one call, which contains its arguments by name and position. Everything else
- * is shared between calls, because creating a {@link StandardEvaluationContext} takes longer than
- * the rest of the lock interceptor.
+ * The SpEL context of one call, which contains its arguments by name and position. The resolvers
+ * and accessors are shared between calls, because they cache their reflective lookups.
  */
-final class KeyEvaluationContext implements EvaluationContext {
+final class KeyEvaluationContext extends StandardEvaluationContext {
 
-  private final StandardEvaluationContext shared;
   private final LockedMethod method;
   private final Map<String, Integer> variables;
   private final @Nullable Object[] arguments;
-  private final Object target;
 
   /** Null until an expression has read all arguments. */
   private @Nullable Object @Nullable [] allArguments;
@@ -49,11 +37,11 @@ final class KeyEvaluationContext implements EvaluationContext {
       Map<String, Integer> variables,
       @Nullable Object[] arguments,
       Object target) {
-    this.shared = shared;
+    super(target);
+    shared.applyDelegatesTo(this);
     this.method = method;
     this.variables = variables;
     this.arguments = arguments;
-    this.target = target;
   }
 
   @Nullable Object argument(int index) {
@@ -79,11 +67,6 @@ final class KeyEvaluationContext implements EvaluationContext {
   }
 
   @Override
-  public TypedValue getRootObject() {
-    return new TypedValue(target);
-  }
-
-  @Override
   public @Nullable Object lookupVariable(String name) {
     Integer index = variables.get(name);
     return index == null ? null : arguments[index];
@@ -96,43 +79,8 @@ final class KeyEvaluationContext implements EvaluationContext {
 
   @Override
   public List<PropertyAccessor> getPropertyAccessors() {
-    List<PropertyAccessor> accessors = new ArrayList<>(shared.getPropertyAccessors());
+    List<PropertyAccessor> accessors = new ArrayList<>(super.getPropertyAccessors());
     accessors.add(CallProperties.INSTANCE);
     return accessors;
-  }
-
-  @Override
-  public List<ConstructorResolver> getConstructorResolvers() {
-    return shared.getConstructorResolvers();
-  }
-
-  @Override
-  public List<MethodResolver> getMethodResolvers() {
-    return shared.getMethodResolvers();
-  }
-
-  @Override
-  public @Nullable BeanResolver getBeanResolver() {
-    return shared.getBeanResolver();
-  }
-
-  @Override
-  public TypeLocator getTypeLocator() {
-    return shared.getTypeLocator();
-  }
-
-  @Override
-  public TypeConverter getTypeConverter() {
-    return shared.getTypeConverter();
-  }
-
-  @Override
-  public TypeComparator getTypeComparator() {
-    return shared.getTypeComparator();
-  }
-
-  @Override
-  public OperatorOverloader getOperatorOverloader() {
-    return shared.getOperatorOverloader();
   }
 }
