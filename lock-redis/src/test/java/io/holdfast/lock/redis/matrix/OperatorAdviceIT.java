@@ -139,11 +139,13 @@ class OperatorAdviceIT extends ServerFixture {
   @Test
   void delayedRelease_thatTheNewMasterHasMissed_freesTheLock() {
     startAsAdvised(1);
-    LockClient client = connect(throughSentinel());
+    LockClient client = connect(throughSentinel().requestTimeout(Duration.ofSeconds(10)));
     Lease lease = replicatedLease(client);
-    run(servers.get(1), "CONFIG SET masterauth wrong");
-    run(servers.get(1), "CLIENT KILL TYPE master");
-    lease.releaseAfter(Duration.ofSeconds(8)).toCompletableFuture().join();
+    awaitReply(servers.get(0), "ACL SETUSER default -psync -sync", "+OK");
+    awaitReply(servers.get(1), "CLIENT KILL TYPE master", ":1");
+    assertThat(lease.releaseAfter(Duration.ofSeconds(8)).toCompletableFuture().join())
+        .isEqualTo(ReleaseResult.RELEASED);
+    assertThat(run(servers.get(1), "TTL " + KEY)).matches(":3\\d{3}\r\n");
 
     failOver();
 
