@@ -23,12 +23,15 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** The health check agrees with acquisitions, on each kind of deployment. */
 @DisplayName("[real] Health")
+// Redis 6 does not apply min-replicas-to-write to scripts.
+@EnabledIf("io.holdfast.server.testing.RealRedis#isVersion7")
 @Tag("ci")
 class HealthProbeIT extends ServerFixture {
 
