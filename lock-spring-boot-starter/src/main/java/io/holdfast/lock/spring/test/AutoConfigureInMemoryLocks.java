@@ -12,7 +12,7 @@ import org.springframework.test.context.TestPropertySource;
 /**
  * Annotates a test whose application uses a lock server inside the test's process, regardless of
  * the application's own configuration. Locks, leases, fencing tokens and timeouts are real; only
- * the server is embedded. Needs {@code io.holdfast:lock-test-server}.
+ * the server is embedded. Needs {@code io.holdfast:lock-test-server}. The request timeout is 10 s.
  *
  * <p>With {@code @SpringBootTest}, the annotation replaces the Redis server that the locks use.
  * With a test slice, the annotation also adds the lock client.
