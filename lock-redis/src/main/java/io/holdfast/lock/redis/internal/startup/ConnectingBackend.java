@@ -159,6 +159,11 @@ final class ConnectingBackend implements LockBackend, SynchronizerBackend {
     return send(backend -> request.apply(backend.synchronizers().orElseThrow()));
   }
 
+  private <T> CompletionStage<T> readKind(
+      Function<SynchronizerBackend, CompletionStage<T>> request) {
+    return read(backend -> request.apply(backend.synchronizers().orElseThrow()));
+  }
+
   private <T> CompletionStage<T> notConnected() {
     Throwable cause = lastFailure;
     return CompletableFuture.failedStage(
@@ -327,7 +332,7 @@ final class ConnectingBackend implements LockBackend, SynchronizerBackend {
 
   @Override
   public CompletionStage<PermitCount> permits(String lockName, int capacity) {
-    return read(backend -> backend.synchronizers().orElseThrow().permits(lockName, capacity));
+    return readKind(backend -> backend.permits(lockName, capacity));
   }
 
   @Override
@@ -342,17 +347,19 @@ final class ConnectingBackend implements LockBackend, SynchronizerBackend {
 
   @Override
   public CompletionStage<LatchReply> latch(LatchKey latch, Duration watchFor) {
-    return read(backend -> backend.synchronizers().orElseThrow().latch(latch, watchFor));
+    return readKind(backend -> backend.latch(latch, watchFor));
   }
 
   @Override
   public CompletionStage<Optional<Leader>> leader(String electionName, Duration watchFor) {
-    return read(backend -> backend.synchronizers().orElseThrow().leader(electionName, watchFor));
+    return readKind(backend -> backend.leader(electionName, watchFor));
   }
 
   @Override
   public CompletionStage<JobReply> job(String name, @Nullable JobUpdate update) {
-    return sendKind(backend -> backend.job(name, update));
+    return update == null
+        ? readKind(backend -> backend.job(name, null))
+        : sendKind(backend -> backend.job(name, update));
   }
 
   @Override

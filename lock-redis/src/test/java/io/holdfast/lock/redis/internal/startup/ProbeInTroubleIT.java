@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.holdfast.lock.LockClient;
 import io.holdfast.lock.LockUnavailableException;
+import io.holdfast.lock.engine.locks.JobRecords;
 import io.holdfast.lock.redis.internal.script.Scripts;
 import io.holdfast.lock.redis.testing.RawRedis;
 import io.holdfast.lock.redis.testing.ServerFixture;
@@ -162,6 +163,15 @@ class ProbeInTroubleIT extends ServerFixture {
     assertThat(client.lock(NAME).asReentrantLock().isLocked()).isTrue();
     assertThat(client.election(NAME).leader()).isEmpty();
     assertThat(client.admin().inspect(NAME).holders()).hasSize(1);
+  }
+
+  @Test
+  void operator_whileWritesAreRefused_seesTheJobs() {
+    begin(Trouble.TOO_FEW_REPLICAS, ordinary());
+
+    JobRecords records = JobRecords.of(connect()).orElseThrow();
+
+    assertThat(records.send(NAME, null)).succeedsWithin(Duration.ofSeconds(30));
   }
 
   @Test
