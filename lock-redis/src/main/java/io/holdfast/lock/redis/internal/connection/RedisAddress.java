@@ -4,6 +4,7 @@ import io.lettuce.core.RedisURI;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
@@ -29,15 +30,20 @@ public final class RedisAddress {
 
   private static final Pattern MASTER_NAME = Pattern.compile("(?i)#.|[?&;]sentinelMasterId=.");
   private static final Pattern BROKEN_ESCAPE = Pattern.compile("%(?!\\p{XDigit}{2})");
+  private static final Pattern PATH_AND_QUERY = Pattern.compile("([^?#]*)(\\?[^#]*)");
 
-  /** An option whose name is a word, with its value. */
-  private static final Pattern OPTION =
-      Pattern.compile("[?&;]([a-z]{4}|(?i:client|library|sentinel))[\\w-]*=[^&#]*");
+  /** An option of the query, with its value. */
+  private static final Pattern OPTION = Pattern.compile("[?&;][^?&;=@]+=[^&]*");
 
   /** An authority that looks like a server, and unlike the beginning of a password. */
   private static final Pattern EVIDENT_SERVER =
       Pattern.compile(
-          "(.*@)?(localhost|\\d+(\\.\\d+){3}|\\[[\\p{XDigit}:]{3,}])(:\\d+)?|.+[@.].+:\\d{4,5}|.+:2?6379");
+          String.join(
+              "|",
+              "(.*@)?(localhost|[a-z\\d._-]{2,}\\.[a-z]{2,})(:\\d+)?", // A domain name.
+              "(.*@)?(\\d+(\\.\\d+){3}|\\[[\\p{XDigit}:]{3,}])(:\\d+)?", // An IP address.
+              ".+[@.].+:\\d{4,5}", // A port after a login or a dotted name.
+              ".+:2?6379"));
 
   private static final int HIGHEST_PORT = 65_535;
 
@@ -90,7 +96,10 @@ public final class RedisAddress {
   }
 
   private static RedisURI sentinels(String scheme, String rest) {
-    requireWholePassword(rest.replaceFirst("#[^#/?:,]*$", "")); // The master's name may have an @.
+    // The text after '#' is the master's name, which may contain '@', unless another name follows.
+    int hash = rest.indexOf('#');
+    boolean endsWithName = hash >= 0 && !MASTER_NAME.matcher(rest).find(hash + 1);
+    requireWholePassword(endsWithName ? rest.substring(0, hash) : rest);
     if (!MASTER_NAME.matcher(rest).find()) {
       throw refused("the name of the master is missing; write #masterName at the end");
     }
@@ -130,10 +139,19 @@ public final class RedisAddress {
    */
   private static void requireWholePassword(String rest) {
     int end = endOfAuthority(rest);
-    if (OPTION.matcher(rest.substring(end)).replaceAll("").contains("@")
+    if (withoutOptions(rest.substring(end)).matches("(?s).*@.+")
         && !EVIDENT_SERVER.matcher(rest.substring(0, end)).matches()) {
       throw refused(unescapedSeparator());
     }
+  }
+
+  private static String withoutOptions(String tail) {
+    Matcher parts = PATH_AND_QUERY.matcher(tail);
+    return parts.lookingAt()
+        ? parts.group(1)
+            + OPTION.matcher(parts.group(2)).replaceAll("")
+            + tail.substring(parts.end())
+        : tail;
   }
 
   private static int endOfAuthority(String rest) {
@@ -184,7 +202,7 @@ public final class RedisAddress {
 
   private static String unescapedSeparator() {
     return "a '/', '?' or '#' in the password must be written as %2F, %3F or %23, and an '@' after"
-               + " the host as %40";
+        + " the host as %40";
   }
 
   private static IllegalArgumentException refused(String reason) {

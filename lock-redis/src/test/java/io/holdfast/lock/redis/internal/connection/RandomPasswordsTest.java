@@ -22,6 +22,9 @@ class RandomPasswordsTest {
   private static final int PASSWORDS = 1_000;
   private static final String SEPARATORS = "@:/?#,&=%";
 
+  /** These cannot be told from a host with a query, as in {@code redis://host?name=a@b}. */
+  private static final String WITH_OPTION = "[^#]*\\?([^#]*[&;])?[^#?&;=@]+=[^&]*";
+
   static Stream<String> forms() {
     return Stream.of(
             "redis://%s@host",
@@ -71,6 +74,7 @@ class RandomPasswordsTest {
         Stream.of("x", "x%", "x/", "x y").map(other -> addressOrRefusal(form, other)).toList();
 
     passwords()
+        .filter(password -> !password.matches(WITH_OPTION))
         .forEach(
             password ->
                 assertThat(addressOrRefusal(form, password))

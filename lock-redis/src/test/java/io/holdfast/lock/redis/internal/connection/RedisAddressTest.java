@@ -103,11 +103,12 @@ class RedisAddressTest {
       strings = {
         "redis://s3cret#@host",
         "redis://app:P@s3cret#1@host",
-        "redis://s3cret?x=1@host",
+        "redis://app:s3cret?x=1@host",
+        "redis://s3cret#&name=1@host",
         "redis://:s3cret/1@host",
         "redis://app:2024#s3cret@host",
         "redis-sentinel://s3cret?1@host#main",
-        "redis-sentinel://s3cret#1@host:26379",
+        "redis-sentinel://s3cret#1@host:26379#main",
         "redis-sentinel://s3cret#1@host?sentinelMasterId=main"
       })
   void password_withASeparator_isRejectedWithItsEncoding(String uri) {
@@ -123,7 +124,15 @@ class RedisAddressTest {
         "redis://host?clientName=app@pod",
         "redis://:s3cret@host:7000/2?timeout=5s&CLIENTNAME=app@pod",
         "redis://host?owner=ops@example.com",
-        "redis://127.0.0.1:7000?x=a@b",
+        "redis://host?x=a@b",
+        "redis://host/2?db=2&App.id=a@b",
+        "redis://host?tags[0]=a@b",
+        "redis://127.0.0.1:7000?a@b",
+        "redis://cache.example.com#a@b",
+        "redis://:s3cret@cache.internal/0#a@b",
+        "redis://host#a@",
+        "redis-sentinel://a:5000#main@eu:1",
+        "redis-sentinel://a,b#team/main@eu,us",
         "redis://host:6379#ops@example.com",
         "redis://:s3cret@host:7000#ops@example.com",
         "redis-sentinel://s3cret@a,b#main@eu",
