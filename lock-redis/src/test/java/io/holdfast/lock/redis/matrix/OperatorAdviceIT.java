@@ -115,7 +115,7 @@ class OperatorAdviceIT extends ServerFixture {
   @Test
   void replicationAdvice_stopsAnIsolatedMaster() {
     startAsAdvised(2);
-    HealthCheck health = HealthCheck.of(connect(throughSentinel())).orElseThrow();
+    HealthCheck health = HealthCheck.of(connect(throughSentinel()).admin()).orElseThrow();
 
     servers.stream().skip(1).forEach(RealRedis::stop);
 

@@ -7,9 +7,11 @@ import io.holdfast.lock.redlock.NodeStatus;
 import io.holdfast.lock.redlock.QuorumStatus;
 import io.holdfast.lock.redlock.RedLockClient;
 import io.holdfast.lock.spi.BackendException;
+import io.holdfast.lock.spring.internal.lifecycle.RefreshingLockProxy;
 import io.holdfast.lock.spring.internal.lifecycle.RestartableLockClient;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -54,11 +56,22 @@ record LockHealth(State state, Map<String, @Nullable Object> details) {
       if (!status.isServing()) {
         return State.DOWN;
       }
-      HealthCheck.of(client).ifPresent(HealthCheck::run);
+      checkOf(client).ifPresent(HealthCheck::run);
     } else {
-      HealthCheck.of(client).ifPresentOrElse(HealthCheck::run, () -> client.admin().inspect(PROBE));
+      checkOf(client).ifPresentOrElse(HealthCheck::run, () -> client.admin().inspect(PROBE));
     }
     return State.UP;
+  }
+
+  /** Uses the admin, because a wrapper of the client usually returns that of its target. */
+  private static Optional<HealthCheck> checkOf(LockClient client) {
+    try {
+      return Optional.ofNullable(client.admin())
+          .map(RefreshingLockProxy::unwrap)
+          .flatMap(HealthCheck::of);
+    } catch (UnsupportedOperationException hidden) {
+      return Optional.empty();
+    }
   }
 
   private static void describe(QuorumStatus status, Map<String, @Nullable Object> details) {

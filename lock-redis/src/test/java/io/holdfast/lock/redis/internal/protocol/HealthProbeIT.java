@@ -41,7 +41,7 @@ class HealthProbeIT extends ServerFixture {
   }
 
   private static void check(LockClient client) {
-    HealthCheck.of(client).orElseThrow().run();
+    HealthCheck.of(client.admin()).orElseThrow().run();
   }
 
   private static void assertDown(LockClient client, String reason) {

@@ -92,6 +92,14 @@ public final class RefreshingLockProxy implements InvocationHandler {
         new RefreshingLockProxy(origin, method, arguments, lockName));
   }
 
+  /** Returns the current admin behind a proxy; any other admin is returned unchanged. */
+  public static LockAdmin unwrap(LockAdmin admin) {
+    return Proxy.isProxyClass(admin.getClass())
+            && Proxy.getInvocationHandler(admin) instanceof RefreshingLockProxy handler
+        ? (LockAdmin) handler.current()
+        : admin;
+  }
+
   @Override
   public @Nullable Object invoke(Object proxy, Method method, @Nullable Object[] uses)
       throws Throwable {

@@ -3,6 +3,7 @@ package io.holdfast.lock.spring.core.actuate;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.holdfast.lock.LockClient;
 import io.holdfast.lock.spring.actuate.LockHealthOfBootFourAutoConfiguration;
 import io.holdfast.lock.spring.actuate.LockHealthOfBootThreeAutoConfiguration;
 import io.holdfast.lock.spring.core.LockFixture;
@@ -12,12 +13,16 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.util.List;
 import java.util.stream.Stream;
+import org.aopalliance.intercept.MethodInterceptor;
+import org.aopalliance.intercept.MethodInvocation;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.aop.framework.ProxyFactory;
+import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.ApplicationContext;
@@ -105,6 +110,50 @@ class HealthTest extends LockFixture {
               run(1, fault);
               assertThat(health(context)).startsWith("DOWN").contains(reason, "nodes=");
               run(1, fix);
+              assertThat(health(context)).startsWith("UP");
+            });
+  }
+
+  /** Wraps the client bean, as an aspect or a decorator does. */
+  private static BeanPostProcessor wrapper(MethodInterceptor advice) {
+    return new BeanPostProcessor() {
+      @Override
+      public Object postProcessAfterInitialization(Object bean, String name) {
+        if (!(bean instanceof LockClient)) {
+          return bean;
+        }
+        ProxyFactory factory = new ProxyFactory(bean);
+        factory.addAdvice(advice);
+        return factory.getProxy();
+      }
+    };
+  }
+
+  @Test
+  void health_ofAWrappedBean_isDownWithFullMemory() {
+    single()
+        .withBean(BeanPostProcessor.class, () -> wrapper(MethodInvocation::proceed))
+        .run(
+            context -> {
+              run(0, "CONFIG SET maxmemory 1");
+              assertThat(health(context)).startsWith("DOWN").contains("OOM");
+            });
+  }
+
+  @Test
+  void quorumHealth_ofAWrapperThatHidesTheAdmin_isUp() {
+    MethodInterceptor hideAdmin =
+        call -> {
+          if (call.getMethod().getName().equals("admin")) {
+            throw new UnsupportedOperationException();
+          }
+          return call.proceed();
+        };
+    quorum()
+        .withBean(BeanPostProcessor.class, () -> wrapper(hideAdmin))
+        .run(
+            context -> {
+              awaitAllVotes(context);
               assertThat(health(context)).startsWith("UP");
             });
   }
