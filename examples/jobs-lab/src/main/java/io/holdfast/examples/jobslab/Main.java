@@ -7,7 +7,6 @@ import io.holdfast.examples.launch.Options;
 import java.io.PrintStream;
 import java.io.UncheckedIOException;
 import java.time.Duration;
-import java.util.EnumMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -26,7 +25,7 @@ final class Main {
 
         --minutes N   how long, 1 to 1440; default 10
         --missed-runs instead, prevent a cron run by a deployment, an outage, kill -9 and SIGTERM,
-                      and show which jobs make it up. Takes about 8 minutes, and needs no faketime
+                      and show which jobs make it up. Takes about 3 minutes, and needs no faketime
 
       Exit status: 0 if no job of Holdfast has run a scheduled time twice or too early; 1 if one has,
       or if a missed run was not made up exactly once; 2 for invalid arguments.
@@ -75,10 +74,7 @@ final class Main {
   }
 
   private int showMissedRuns() throws InterruptedException {
-    Map<Fault, List<Integer>> results = new EnumMap<>(Fault.class);
-    for (Fault fault : Fault.values()) {
-      results.put(fault, MissedRunLab.run(fault, progress));
-    }
+    Map<Fault, List<Integer>> results = MissedRunLab.run(progress);
     out.println("How often the run was completed:");
     printRow("fault", Stream.of(Variant.values()).map(variant -> variant.title));
     results.forEach((fault, runs) -> printRow(fault.title, runs.stream()));

@@ -12,8 +12,16 @@ import java.time.OffsetDateTime;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.EnumMap;
+import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
@@ -47,27 +55,51 @@ final class MissedRunLab implements AutoCloseable {
   private static final int OUTAGE_SECONDS = 90;
   private static final Duration PATIENCE = Duration.ofMinutes(3);
 
+  private final Fault fault;
   private final PrintStream progress;
   private final List<Process> instances = new ArrayList<>();
   private final List<String> lines = new CopyOnWriteArrayList<>();
   private RedisProcess redis = RedisProcess.start();
 
-  private MissedRunLab(PrintStream progress) {
+  private MissedRunLab(Fault fault, PrintStream progress) {
+    this.fault = fault;
     this.progress = progress;
   }
 
-  /** Returns how often each {@link Variant} has completed the run. */
-  static List<Integer> run(Fault fault, PrintStream progress) throws InterruptedException {
-    progress.println("Fault: " + fault.title + ".");
-    try (MissedRunLab lab = new MissedRunLab(progress)) {
-      lab.cause(fault);
+  /**
+   * Causes all faults in parallel, each with its own Redis. Returns how often each {@link Variant}
+   * has completed the run.
+   */
+  static Map<Fault, List<Integer>> run(PrintStream progress) throws InterruptedException {
+    List<Callable<List<Integer>>> labs = new ArrayList<>();
+    for (Fault fault : Fault.values()) {
+      labs.add(() -> run(fault, progress));
+    }
+    ExecutorService threads = Executors.newCachedThreadPool();
+    try {
+      Iterator<Future<List<Integer>>> counts = threads.invokeAll(labs).iterator();
+      Map<Fault, List<Integer>> results = new EnumMap<>(Fault.class);
+      for (Fault fault : Fault.values()) {
+        results.put(fault, counts.next().get());
+      }
+      return results;
+    } catch (ExecutionException e) {
+      throw e.getCause() instanceof RuntimeException cause ? cause : new IllegalStateException(e);
+    } finally {
+      threads.shutdown();
+    }
+  }
+
+  private static List<Integer> run(Fault fault, PrintStream progress) throws InterruptedException {
+    try (MissedRunLab lab = new MissedRunLab(fault, progress)) {
+      lab.causeFault();
       return lab.countLateRuns();
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
   }
 
-  private void cause(Fault fault) throws IOException, InterruptedException {
+  private void causeFault() throws IOException, InterruptedException {
     Process first = start(fault.isDuringRun);
     OffsetDateTime time = OffsetDateTime.now(ZoneOffset.UTC).plusSeconds(STEP_SECONDS);
     if (time.getSecond() + STEP_SECONDS >= 60) {
@@ -78,13 +110,13 @@ final class MissedRunLab implements AutoCloseable {
     String cron =
         "%s%s %s %s * * *".formatted(time.getSecond(), second, time.getMinute(), time.getHour());
     schedule(first, cron);
-    progress.println("  Waiting for the first run.");
+    print("Waiting for the first run.");
     for (Variant variant : Variant.values()) {
       await((fault.isDuringRun ? "started " : "completed ") + variant);
     }
     lines.clear();
     if (fault == Fault.OUTAGE) {
-      progress.println("  Stopping Redis before the next run. It will restart without data.");
+      print("Stopping Redis before the next run. It will restart without data.");
       sleepUntil(time.plusSeconds(STEP_SECONDS / 2));
       redis.close();
       TimeUnit.SECONDS.sleep(OUTAGE_SECONDS);
@@ -93,10 +125,10 @@ final class MissedRunLab implements AutoCloseable {
     }
     // Unlike the process, its handle sends the signal without closing the streams.
     if (fault == Fault.KILL) {
-      progress.println("  Killing the instance.");
+      print("Killing the instance.");
       first.toHandle().destroyForcibly();
     } else {
-      progress.println("  Stopping the instance.");
+      print("Stopping the instance.");
       first.toHandle().destroy();
     }
     first.waitFor();
@@ -105,7 +137,7 @@ final class MissedRunLab implements AutoCloseable {
   }
 
   private List<Integer> countLateRuns() throws InterruptedException {
-    progress.println("  Waiting for late runs.");
+    print("Waiting for late runs.");
     await("completed " + Variant.REPEAT);
     TimeUnit.SECONDS.sleep(STEP_SECONDS);
     return Stream.of(Variant.values())
@@ -114,7 +146,7 @@ final class MissedRunLab implements AutoCloseable {
   }
 
   private Process start(boolean isEndless) throws IOException {
-    progress.println("  Starting an instance.");
+    print("Starting an instance.");
     List<String> command = new ArrayList<>(Libraries.command(NightlyInstance.class, redis));
     command.add("--endless=" + isEndless);
     command.add("--spring.lifecycle.timeout-per-shutdown-phase=2s");
@@ -142,9 +174,13 @@ final class MissedRunLab implements AutoCloseable {
       RedisProcess.await(
           "the line '" + line + "' of an instance", PATIENCE, () -> lines.contains(line));
     } catch (RuntimeException e) {
-      lines.forEach(progress::println);
+      lines.forEach(this::print);
       throw e;
     }
+  }
+
+  private void print(String line) {
+    progress.println("[" + fault.title + "] " + line);
   }
 
   private static void sleepUntil(OffsetDateTime time) throws InterruptedException {
