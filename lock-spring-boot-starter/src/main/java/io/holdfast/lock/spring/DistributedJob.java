@@ -173,8 +173,9 @@ public @interface DistributedJob {
    * <p>A run is missed if all instances were down, Redis was unavailable, or other code held the
    * lock. One instance then starts it on the job's scheduler, and logs the scheduled time and the
    * reason. A late run starts only when the application is ready, which is after Spring Boot's
-   * runners have returned. Several missed times cause one run, for the latest time. If the job has
-   * several cron expressions, that is the latest time of one of them.
+   * runners have returned, so a runner that never returns prevents late runs. Several missed times
+   * cause one run, for the latest time. If the job has several cron expressions, that is the latest
+   * time of one of them.
    *
    * <p>A time that passes during the previous run is skipped. It counts as missed if that run never
    * records its end, because Redis does not show when it stopped. The limit does not apply to
@@ -194,7 +195,8 @@ public @interface DistributedJob {
    *
    * <p><b>Use it only for idempotent jobs.</b> A run that loses its lease in a pause, an outage or
    * a forced release looks like a crash, so the repetition can overlap with it. A finished run that
-   * cannot record its end also looks like a crash.
+   * cannot record its end also looks like a crash. In these cases, the instance that made the run
+   * does not repeat it unless it is restarted.
    *
    * <p>During a shutdown, a run counts as cut off if it is cancelled, throws any exception, or
    * returns with the thread's interrupt status set. A method that catches {@link
