@@ -351,10 +351,8 @@ final class Job {
     return new Attempt(null, followUp(tick, reply, decision), decision);
   }
 
-  /** Returns whether the call is due, but would find the lock held. */
-  boolean isBlocked(JobTick tick, JobReply reply) {
-    return reply.locked()
-        && decide(withLastResult(tick), reply, /* isLocked= */ true) == Decision.DUE;
+  boolean isDue(JobTick tick, JobReply reply) {
+    return decide(withLastResult(tick), reply, reply.locked()) == Decision.DUE;
   }
 
   static boolean isPermanent(Throwable failure) {

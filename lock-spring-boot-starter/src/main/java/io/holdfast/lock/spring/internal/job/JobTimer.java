@@ -120,7 +120,8 @@ final class JobTimer {
    *
    * @param isRegular whether this is the first attempt of a regular call
    * @return the lease of the run; null to skip the call
-   * @throws LockUnavailableException if Redis refuses the requests permanently
+   * @throws LockUnavailableException if Redis refuses the requests permanently, unless the job has
+   *     {@code catchUp}
    */
   @Nullable CallLease start(
       Job job, JobTick tick, boolean isRegular, Transactions transactions, Runnable onFailure) {
@@ -143,7 +144,7 @@ final class JobTimer {
     try {
       attempt = job.tryStart(tick, transactions, onFailure);
     } catch (LockTimeoutException | LockUnavailableException e) {
-      if (Job.isPermanent(e)) {
+      if (Job.isPermanent(e) && !tick.catchUp().isOn()) {
         job.giveUp(e, tick, tick.retryTime());
       } else {
         retry(job, tick, e);
@@ -243,11 +244,13 @@ final class JobTimer {
 
   /**
    * Reports the failure when the retry time is over. A cron call ends there. A rate or delay is
-   * still due, and its next regular call may be a day away, so it goes on.
+   * still due, and its next regular call may be a day away, so it goes on. A refusal by Redis is
+   * reported immediately, so that an operator can correct it within the {@code catchUp} time.
    */
   private void retry(Job job, JobTick tick, LockException failure) {
     boolean isOver;
     boolean isLast;
+    boolean isNewRefusal;
     long pauseMillis;
     long longestMillis = Math.max(LONGEST_PAUSE_MILLIS, tick.checkMillis() / 2);
     Retry state;
@@ -256,6 +259,8 @@ final class JobTimer {
       state.tick =
           tick.lateBecause(
               failure instanceof LockTimeoutException ? Late.LOCKED : Late.UNAVAILABLE);
+      isNewRefusal =
+          Job.isPermanent(failure) && (state.failure == null || !Job.isPermanent(state.failure));
       state.failure = failure;
       isOver = !state.isReported && job.nanoTime() - state.deadlineNanos >= 0;
       isLast = isOver && tick.schedule() instanceof Cron;
@@ -267,7 +272,7 @@ final class JobTimer {
       state.pauseMillis = Math.min(2 * state.pauseMillis, longestMillis);
       retry = isLast ? null : state;
     }
-    if (isOver) {
+    if (isOver || isNewRefusal) {
       report(job, state);
     }
     if (isLast) {
@@ -316,11 +321,12 @@ final class JobTimer {
       retry(job, tick, unavailable);
     } else if (last instanceof LockTimeoutException
         && reply != null
-        && job.isBlocked(tick, reply)) {
+        && reply.locked()
+        && job.isDue(tick, reply)) {
       retry(job, tick, last);
     } else {
       Task call = follow(next -> callIfPending(next, null));
-      if (tick.late() == null) {
+      if (tick.late() == null || (reply != null && !job.isDue(tick, reply))) {
         call.scheduleCall(tick.schedule(), 0);
       } else {
         job.whenReady(() -> call.scheduleCall(tick.schedule(), 0));
@@ -339,7 +345,7 @@ final class JobTimer {
     if (!last.catchUp().isOn()) {
       return;
     }
-    Task next = newRead(job, reply -> onCheck(job, last, reply), () -> checkSoon(job, last));
+    Task next = newRead(job, reply -> onCheck(job, last, reply), failure -> checkSoon(job, last));
     Task replaced = checks.put(job, next);
     if (replaced != null) {
       replaced.cancel(/* mayInterrupt= */ false);
@@ -401,7 +407,11 @@ final class JobTimer {
     newRead(
             job,
             reply -> onReadAtStart(job, first, reply),
-            () -> checkAtStart(job, first, SLOW_PAUSE_MILLIS))
+            failure -> {
+              if (!Job.isPermanent(failure)) {
+                checkAtStart(job, first, SLOW_PAUSE_MILLIS);
+              }
+            })
         .schedule(waitMillis);
   }
 
@@ -447,7 +457,7 @@ final class JobTimer {
   }
 
   /** Returns a step that reads the record without blocking. */
-  private Task newRead(Job job, Consumer<JobReply> onReply, Runnable onOutage) {
+  private Task newRead(Job job, Consumer<JobReply> onReply, Consumer<LockException> onFailure) {
     return newStep(
         step ->
             job.read()
@@ -455,8 +465,8 @@ final class JobTimer {
                     (reply, failure) -> {
                       if (failure == null) {
                         onReply.accept(reply);
-                      } else if (!Job.isPermanent(Engine.unwrap(failure))) {
-                        onOutage.run();
+                      } else if (Engine.unwrap(failure) instanceof LockException cause) {
+                        onFailure.accept(cause);
                       }
                     }));
   }

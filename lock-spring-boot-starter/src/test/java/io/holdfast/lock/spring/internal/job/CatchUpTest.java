@@ -190,6 +190,36 @@ class CatchUpTest extends JobFixture {
   }
 
   @Test
+  void instanceThatIsNotReady_reportsNoFailure_ifItFindsTheRunOfAnother() {
+    start(HOURLY);
+    ready = new CompletableFuture<>();
+    Instance starting = start(HOURLY);
+    starting.disconnect(true);
+    advanceTo(HOUR + SECOND);
+
+    starting.disconnect(false);
+    advanceTo(121 * MINUTE);
+
+    assertThat(runs).hasSize(2);
+    assertThat(errors).isEmpty();
+  }
+
+  @Test
+  void refusalByRedis_isReportedOnce_andTheRunIsMadeUpAfterIt() {
+    downUntil(119 * MINUTE);
+    start(HOURLY);
+    advanceTo(2 * HOUR - SECOND);
+    outage = denied;
+    advanceTo(130 * MINUTE);
+
+    outage = null;
+    advanceTo(179 * MINUTE);
+
+    assertOneRunSoonAfter(130 * MINUTE);
+    assertThat(errors).hasSize(1);
+  }
+
+  @Test
   void instanceThatStartsInAnOutage_makesUpTheRunAfterIt() {
     downUntil(125 * MINUTE);
     outage = away;
@@ -309,6 +339,20 @@ class CatchUpTest extends JobFixture {
 
     assertThat(runs).hasSize(2);
     assertThat(lines(output, "T13:00:00Z late, because the first attempt was cut off")).hasSize(1);
+  }
+
+  @Test
+  void crash_afterARefusedCheck_isRepeated() {
+    work = CompletableFuture::new;
+    Instance first = runningBesideAnother();
+    outage = denied;
+    advanceTo(61 * MINUTE);
+    outage = null;
+
+    first.kill();
+    advanceTo(63 * MINUTE);
+
+    assertThat(runs).hasSize(2);
   }
 
   @Test
