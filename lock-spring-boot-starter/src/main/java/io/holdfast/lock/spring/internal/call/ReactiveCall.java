@@ -7,6 +7,7 @@ import io.holdfast.lock.spring.internal.method.DeferredWork;
 import io.holdfast.lock.spring.internal.method.ExecutionModel;
 import io.holdfast.lock.spring.internal.method.LockOperation;
 import io.holdfast.lock.spring.internal.method.LockedMethod;
+import io.holdfast.lock.spring.internal.method.SuspendingFallback;
 import java.io.Serial;
 import java.util.List;
 import java.util.Map;
@@ -221,7 +222,10 @@ final class ReactiveCall {
       return Mono.empty();
     }
     if (failure instanceof LockException e) {
-      return published(operation.handleFailure(call, operation.method().method(), e));
+      Object result = operation.handleFailure(call, operation.method().method(), e);
+      return result instanceof SuspendingFallback fallback
+          ? ReactiveCoroutines.call(fallback)
+          : published(result);
     }
     return Mono.error(failure == null ? new IllegalStateException("no lease") : failure);
   }

@@ -1,5 +1,7 @@
 package io.holdfast.lock.spring.internal.call;
 
+import io.holdfast.lock.spring.internal.method.SuspendingFallback;
+import java.lang.reflect.InvocationTargetException;
 import java.util.Objects;
 import java.util.function.BooleanSupplier;
 import kotlin.Unit;
@@ -10,7 +12,11 @@ import kotlinx.coroutines.Job;
 import kotlinx.coroutines.ThreadContextElement;
 import kotlinx.coroutines.flow.Flow;
 import kotlinx.coroutines.flow.FlowKt;
+import kotlinx.coroutines.reactor.MonoKt;
 import org.jspecify.annotations.Nullable;
+import org.springframework.util.ReflectionUtils;
+import reactor.core.Exceptions;
+import reactor.core.publisher.Mono;
 
 /**
  * Adds the coroutines of a locked call to its {@link ReactiveWork}. Spring turns a coroutine into a
@@ -20,6 +26,27 @@ import org.jspecify.annotations.Nullable;
 final class ReactiveCoroutines {
 
   private ReactiveCoroutines() {}
+
+  /** Calls the fallback in a coroutine with the caller's context. It holds no lock. */
+  static Mono<Object> call(SuspendingFallback fallback) {
+    @Nullable Object[] arguments = fallback.arguments().toArray();
+    int last = arguments.length - 1;
+    Continuation<?> caller = (Continuation<?>) Objects.requireNonNull(arguments[last]);
+    ReflectionUtils.makeAccessible(fallback.method());
+    return MonoKt.mono(
+            caller.getContext().minusKey(Job.Key),
+            (scope, continuation) -> {
+              arguments[last] = continuation;
+              try {
+                return fallback.method().invoke(fallback.receiver(), arguments);
+              } catch (InvocationTargetException e) {
+                throw Exceptions.propagate(e.getTargetException());
+              } catch (IllegalAccessException e) {
+                throw new IllegalStateException(e);
+              }
+            })
+        .onErrorMap(Exceptions::unwrap);
+  }
 
   /** Returns the arguments for a suspending function, whose last argument has the context. */
   static @Nullable Object[] watchFunction(@Nullable Object[] arguments, ReactiveWork work) {

@@ -61,7 +61,6 @@ record FallbackMethod(Method method) implements FailureAction {
       }
       found = candidates.get(0);
     }
-    ReflectionUtils.makeAccessible(found);
     return new FallbackMethod(found);
   }
 
@@ -110,7 +109,6 @@ record FallbackMethod(Method method) implements FailureAction {
     return fallback.getParameterCount() - (KotlinDetector.isSuspendingFunction(fallback) ? 2 : 1);
   }
 
-  /** Spring turns a suspending fallback into a publisher, as it does with the locked function. */
   @Override
   public @Nullable Object apply(LockedCall call, Object proxy, LockException failure)
       throws Throwable {
@@ -120,8 +118,20 @@ record FallbackMethod(Method method) implements FailureAction {
     }
     Method ofProxy = methodOf(proxy);
     return ofProxy == null
-        ? AopUtils.invokeJoinpointUsingReflection(call.target(), method, arguments.toArray())
-        : AopUtils.invokeJoinpointUsingReflection(proxy, ofProxy, arguments.toArray());
+        ? invoke(call.target(), method, arguments)
+        : invoke(proxy, ofProxy, arguments);
+  }
+
+  /**
+   * Spring calls a suspending function with Kotlin's reflection. That is needed to box a value
+   * class, but it fails for a static function, and it replaces null with a default argument.
+   */
+  private static @Nullable Object invoke(
+      Object receiver, Method method, List<@Nullable Object> arguments) throws Throwable {
+    boolean hasValueClass = method.getName().contains("-");
+    return KotlinDetector.isSuspendingFunction(method) && !hasValueClass
+        ? new SuspendingFallback(receiver, method, arguments)
+        : AopUtils.invokeJoinpointUsingReflection(receiver, method, arguments.toArray());
   }
 
   /** Returns null for a method that the proxy does not have, such as a private one. */

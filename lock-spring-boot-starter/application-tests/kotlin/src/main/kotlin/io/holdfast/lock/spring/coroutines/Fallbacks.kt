@@ -80,6 +80,24 @@ open class Fallbacks {
             events.add("cancelled")
         }
     }
+
+    @DistributedLock("busy", onFailure = FALLBACK, fallback = "nothingFallback")
+    open suspend fun withNothing(): String = "ran"
+
+    private suspend fun nothingFallback(): Nothing = throw IOException("of the fallback")
+
+    @DistributedLock("busy", onFailure = FALLBACK, fallback = "defaultFallback")
+    open suspend fun withDefault(id: Int?): String = "ran"
+
+    private suspend fun defaultFallback(id: Int? = 7): String = later("id $id")
+
+    @DistributedLock("busy", onFailure = FALLBACK, fallback = "staticFallback")
+    open suspend fun withStatic(id: Int): String = "ran"
+
+    companion object {
+        @JvmStatic
+        suspend fun staticFallback(id: Int): String = later("static $id")
+    }
 }
 
 interface Quotes {
@@ -133,6 +151,9 @@ class FallbackCalls(private val beans: BeanFactory) {
             "result" -> bean.withResult().toString()
             "context" -> bean.withContext()
             "failing" -> bean.withFailing()
+            "nothing" -> bean.withNothing()
+            "default" -> bean.withDefault(null)
+            "static" -> bean.withStatic(7)
             else -> error(shape)
         }
     }

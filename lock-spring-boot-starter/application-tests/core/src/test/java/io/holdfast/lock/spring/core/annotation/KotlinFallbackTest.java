@@ -42,6 +42,8 @@ class KotlinFallbackTest extends LockFixture {
     "open, open 7",
     "private, private 7",
     "internal, internal 7",
+    "static, static 7",
+    "default, id null",
     "cause, LockTimeoutException 7",
     "value, AccountId(value=7)",
     "blocking, AccountId(value=-7)",
@@ -52,12 +54,13 @@ class KotlinFallbackTest extends LockFixture {
     run(Fallbacks.class, calls -> assertThat(calls.call(shape).join()).isEqualTo(result));
   }
 
-  @Test
-  void fallback_throwsAfterASuspension_failsTheCall() {
+  @ParameterizedTest
+  @ValueSource(strings = {"failing", "nothing"})
+  void fallback_thatThrows_failsTheCall(String shape) {
     run(
         Fallbacks.class,
         calls ->
-            assertThat(catchThrowable(calls.call("failing")::join))
+            assertThat(catchThrowable(calls.call(shape)::join))
                 .hasCauseInstanceOf(IOException.class));
   }
 
