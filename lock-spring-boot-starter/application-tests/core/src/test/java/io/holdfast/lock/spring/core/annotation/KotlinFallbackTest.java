@@ -3,6 +3,7 @@ package io.holdfast.lock.spring.core.annotation;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import io.holdfast.lock.Lease;
 import io.holdfast.lock.spring.core.LockFixture;
 import io.holdfast.lock.spring.coroutines.FallbackCalls;
 import io.holdfast.lock.spring.coroutines.FallbackWithoutSuspend;
@@ -15,6 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -24,9 +26,16 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Fallbacks whose names or parameters the Kotlin compiler changes. Their lock is always busy. */
 class KotlinFallbackTest extends LockFixture {
 
+  private static Lease busy;
+
   @BeforeAll
   static void holdLock() {
-    assertThat(holdElsewhere("busy").isHeld()).isTrue();
+    busy = holdElsewhere("busy");
+  }
+
+  @AfterAll
+  static void releaseLock() {
+    busy.close();
   }
 
   private static void run(Class<?> bean, Consumer<FallbackCalls> test, String... properties) {
