@@ -51,7 +51,10 @@ class AsyncAdviceTest extends LockFixture {
   private static ConfigurableApplicationContext application;
   private static Service service;
 
-  @EnableAutoConfiguration
+  @EnableAutoConfiguration(
+      // On Boot 3, it needs Spring Security for the web.
+      excludeName =
+          "org.springframework.boot.autoconfigure.security.servlet.SecurityAutoConfiguration")
   static class Application {}
 
   @RestController
