@@ -111,8 +111,8 @@ final class DeploymentCheck {
                           + " value stops all locks after a failover, until the old master is"
                           + " back."
                       : "To reduce the risk on Redis 7 or later, set min-replicas-to-write 1 and"
-                            + " min-replicas-max-lag 10 on all servers. That stops all locks and"
-                            + " other writes while the master has no replica.")));
+                          + " min-replicas-max-lag 10 on all servers. That stops all locks and"
+                          + " other writes while the master has no replica.")));
     }
   }
 
