@@ -100,7 +100,7 @@ public interface LockBackend extends AutoCloseable {
 
   /**
    * Discards the client's state for an acquisition that has ended, and stops notifying the
-   * listener. Called instead of {@link #release} if the grant is lost or left to expire, or if the
+   * listener. Called instead of {@link #release} if the grant is gone or left to expire, or if the
    * acquisition's requests have certainly changed nothing, for example because there was no
    * connection.
    *

@@ -353,7 +353,6 @@ public final class Grant extends TimerQueue.Timer {
    */
   void end(boolean isReleased, Actions after) {
     boolean isReleasedAgain = !isReleased || phase == Phase.RELEASING_TWICE;
-    boolean isLost = isHeld() && isReleased;
     if (isHeld()) {
       leave(Phase.ENDED, after);
       updateTimer(after);
@@ -366,9 +365,6 @@ public final class Grant extends TimerQueue.Timer {
     } else if (hasLostReply) {
       LeaseKey requested = key();
       after.add(() -> engine().cleanup.repeatLater(requested)); // The request may still run.
-    } else if (isLost) {
-      LeaseKey lost = key();
-      after.add(() -> engine().backend.forget(lost));
     }
   }
 

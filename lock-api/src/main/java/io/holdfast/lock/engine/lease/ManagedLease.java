@@ -318,8 +318,10 @@ public final class ManagedLease extends PhantomReference<Lease> implements Grant
     grant.end(true, after);
     // First, so that a release serves no later waiter of another client.
     grant.lock.requestForNextWaiter(after);
-    if (reason != LossReason.GONE && !hasOtherOwner(reason)) {
-      LeaseKey key = grant.releaseKey();
+    LeaseKey key = grant.releaseKey();
+    if (reason == LossReason.GONE || hasOtherOwner(reason)) {
+      after.add(() -> engine().backend.forget(key));
+    } else {
       after.add(() -> engine().cleanup.release(key));
     }
   }

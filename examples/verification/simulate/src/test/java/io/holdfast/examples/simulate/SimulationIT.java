@@ -49,6 +49,14 @@ class SimulationIT {
     assertThat(total.granted()).isGreaterThan(3 * schedules);
   }
 
+  /** The release must follow the renewals that a paused master has not read yet. */
+  @Test
+  void lease_thatExpiresWhileAMajorityIsPaused_leavesNoLock() {
+    Simulation paused = new Simulation(470_633_947_023L, 1, ofSeed -> Schedule.of(ofSeed, false));
+
+    assertThat(paused.run(1, false).failedSeeds()).isEmpty();
+  }
+
   /** About one schedule in 200 has an overlap, so a short run would find none. */
   @Test
   @Tag("slow")
