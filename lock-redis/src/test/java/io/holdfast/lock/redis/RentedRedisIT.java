@@ -352,6 +352,16 @@ class RentedRedisIT {
       handOver(redis, Family.SEMAPHORE, NAME, one, other, c -> c.semaphore(NAME, 1).permit());
     }
 
+    @Test
+    void lock_onRedis60WithoutResp3_isNotRetained() throws Exception {
+      LockClient client = connect(standIn(Service.REDIS_6_0).client());
+      LockOptions retained = HELD_FOR_AN_HOUR.toBuilder().retain(Duration.ofHours(1)).build();
+
+      client.lock(NAME, retained).acquire().release();
+
+      assertThat(client.admin().retainedLocks()).isEmpty();
+    }
+
     // ---- without TIME
 
     @Test

@@ -5,6 +5,7 @@ import io.holdfast.lock.redis.internal.script.KeyListener;
 import io.holdfast.lock.redis.internal.script.Words;
 import io.holdfast.lock.spi.BackendException;
 import io.lettuce.core.RedisCommandExecutionException;
+import io.lettuce.core.StatefulRedisConnectionImpl;
 import io.lettuce.core.TrackingArgs;
 import io.lettuce.core.api.StatefulRedisConnection;
 import io.lettuce.core.api.push.PushMessage;
@@ -16,6 +17,7 @@ import io.lettuce.core.protocol.Command;
 import io.lettuce.core.protocol.CommandArgs;
 import io.lettuce.core.protocol.CommandKeyword;
 import io.lettuce.core.protocol.CommandType;
+import io.lettuce.core.protocol.ProtocolVersion;
 import io.netty.buffer.ByteBuf;
 import java.util.Collections;
 import java.util.List;
@@ -132,7 +134,7 @@ final class ClientTracking {
         .exceptionally(Failures.unlessTimeout(ServerHello.UNKNOWN))
         .thenCompose(
             server ->
-                server.pushes()
+                server.pushes() && !speaksResp2(connection)
                     ? connection.async().clientTracking(OPT_IN)
                     : CompletableFuture.<String>failedStage(
                         BackendException.permanentFailure(
@@ -142,6 +144,12 @@ final class ClientTracking {
                 Failures.isTimeout(failure) && connection.isOpen()
                     ? request(connection)
                     : CompletableFuture.failedStage(failure));
+  }
+
+  /** Redis 6.0 accepts CLIENT TRACKING on such a connection, but then reports nothing. */
+  private static boolean speaksResp2(StatefulRedisConnection<String, String> connection) {
+    return connection instanceof StatefulRedisConnectionImpl<?, ?> lettuce
+        && lettuce.getConnectionState().getNegotiatedProtocolVersion() == ProtocolVersion.RESP2;
   }
 
   /**
