@@ -184,6 +184,7 @@ class PacketLossIT {
     private void closeWhileHolding(RedisLocks.Builder builder, Consumer<LockClient> beforeClose)
         throws Exception {
       builder.connect().close(); // Loads the classes.
+      redis.command("SCRIPT", "LOAD", Scripts.RELEASE_MANY.text());
       try (LockClient client = builder.connect()) {
         acquire(client, "warm-up").release();
         acquire(client, NAME);
