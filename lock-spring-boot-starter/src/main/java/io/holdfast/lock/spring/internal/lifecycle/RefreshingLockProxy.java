@@ -22,7 +22,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.locks.Lock;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.springframework.aop.support.AopUtils;
 
 /**
  * A lock that is created again for each use, by the method call that first created it, because the
@@ -78,11 +77,11 @@ public final class RefreshingLockProxy implements InvocationHandler {
       throws Throwable {
     Class<?> type = method.getReturnType();
     if (!TYPES.contains(type)) {
-      return AopUtils.invokeJoinpointUsingReflection(origin.get(), method, arguments);
+      return RestartableLockClient.call(origin.get(), method, arguments);
     }
     try {
       // Called once now, so that an invalid name is rejected here and not at the first use.
-      AopUtils.invokeJoinpointUsingReflection(origin.get(), method, arguments);
+      RestartableLockClient.call(origin.get(), method, arguments);
     } catch (BackendException notConnectedYet) {
       // Each use of the lock reports this until the client is connected.
     }
@@ -136,8 +135,7 @@ public final class RefreshingLockProxy implements InvocationHandler {
 
   private Object current() {
     try {
-      Object current =
-          AopUtils.invokeJoinpointUsingReflection(origin.get(), factoryMethod, arguments);
+      Object current = RestartableLockClient.call(origin.get(), factoryMethod, arguments);
       if (current == null) {
         throw new IllegalStateException(factoryMethod + " returned null");
       }

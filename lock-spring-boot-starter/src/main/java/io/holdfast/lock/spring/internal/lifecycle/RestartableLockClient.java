@@ -8,6 +8,7 @@ import io.holdfast.lock.engine.locks.Holders;
 import io.holdfast.lock.engine.runtime.CallerListener;
 import io.holdfast.lock.spi.BackendException;
 import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
@@ -20,7 +21,6 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.springframework.aop.support.AopUtils;
 import org.springframework.context.SmartLifecycle;
 import org.springframework.core.SpringProperties;
 import org.springframework.util.ReflectionUtils;
@@ -199,7 +199,7 @@ public final class RestartableLockClient implements InvocationHandler, SmartLife
       return proxy == arguments[0];
     }
     if (method.getDeclaringClass().isInstance(this)) {
-      return AopUtils.invokeJoinpointUsingReflection(this, method, arguments);
+      return call(this, method, arguments);
     }
     String lockName = arguments == null || arguments.length == 0 ? "" : "" + arguments[0];
     try {
@@ -216,6 +216,15 @@ public final class RestartableLockClient implements InvocationHandler, SmartLife
       LockClient client, Method method, @Nullable Object[] arguments) {
     return (LeaderElection)
         Objects.requireNonNull(ReflectionUtils.invokeMethod(method, client, arguments));
+  }
+
+  static @Nullable Object call(Object on, Method method, @Nullable Object[] arguments)
+      throws Throwable {
+    try {
+      return method.invoke(on, arguments);
+    } catch (InvocationTargetException e) {
+      throw e.getTargetException();
+    }
   }
 
   @Override
