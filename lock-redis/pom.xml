@@ -122,6 +122,10 @@
                 <include>io/holdfast/lock/redis/testing/**</include>
               </includes>
               <excludes>
+                <!-- It builds its own clients, so Spring's settings would change nothing. -->
+                <exclude>**/OperatorAdviceIT*</exclude>
+              </excludes>
+              <excludes>
                 <exclude>**/MovingToANewRedisIT*</exclude>
               </excludes>
               <archive>
