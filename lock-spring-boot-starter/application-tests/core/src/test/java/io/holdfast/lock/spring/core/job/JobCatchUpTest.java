@@ -2,7 +2,9 @@ package io.holdfast.lock.spring.core.job;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
+import io.holdfast.lock.spring.ActiveCalls;
 import io.holdfast.lock.spring.DistributedJob;
 import io.holdfast.lock.spring.LockAssert;
 import io.holdfast.lock.spring.LockDeclarationException;
@@ -11,6 +13,7 @@ import io.holdfast.lock.spring.autoconfigure.LockAutoConfiguration;
 import io.holdfast.lock.spring.core.LockFixture;
 import io.holdfast.lock.spring.internal.job.JobReport.Result;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Tag;
@@ -18,6 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.beans.factory.DisposableBean;
 import org.springframework.boot.ApplicationRunner;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.builder.SpringApplicationBuilder;
@@ -54,6 +58,24 @@ class JobCatchUpTest extends VirtualJobs {
     @DistributedJob(name = "job", catchUp = "PT45M", repeatIfCutOff = true)
     public Mono<String> run() {
       return Mono.fromFuture(() -> work.get().thenApply(done -> "done"));
+    }
+  }
+
+  /**
+   * Keeps the client open until a cancelled run has recorded its end. The shutdown itself does not
+   * wait for that run, because the virtual scheduler has started it on the thread that stops the
+   * application.
+   */
+  static class LastToStop implements DisposableBean {
+    private final ActiveCalls calls;
+
+    LastToStop(ActiveCalls calls) {
+      this.calls = calls;
+    }
+
+    @Override
+    public void destroy() {
+      await().until(() -> calls.count() == 0);
     }
   }
 
@@ -114,7 +136,10 @@ class JobCatchUpTest extends VirtualJobs {
   void reactiveRun_thatAShutdownCancels_isRepeated() {
     work.body = CompletableFuture::new;
     ConfigurableApplicationContext old =
-        start(LateMono.class, "holdfast.lock.shutdown.wait-for-holders=3s");
+        start(
+            List.of(LastToStop.class, LateMono.class),
+            Duration.ZERO,
+            "holdfast.lock.shutdown.wait-for-holders=0s");
     time.advance(HOUR);
     awaitResult(old, Result.RUNNING);
     old.close();
