@@ -121,8 +121,10 @@ import org.springframework.core.annotation.AliasFor;
  *   <li>If a call does not get the lock, identical calls that waited for that attempt fail too.
  *   <li>{@code READ} calls share one lease and run concurrently. Up to {@link #permits()} calls for
  *       a semaphore run concurrently, and reuse a permit that the transaction already holds.
- *   <li>A call starts beside a running {@code Flux} whose subscriber has requested no value for one
- *       to two seconds. If the call is made after the first value, a pause of 10 ms is enough.
+ *   <li>A call starts beside a running {@code Flux} whose subscriber has requested no value for a
+ *       second. For a call of another method that is made after the first value, 10 ms are enough.
+ *       A method that is called from its own subscriber, as in a recursive walk, waits for that
+ *       second once in each transaction. Its later calls overlap at any pause.
  *   <li>A call that is made while the transaction holds the lock starts beside the running call
  *       after 30 seconds. A call that is made earlier waits for 10 minutes, and then fails with a
  *       {@code LockTimeoutException}, as do the calls that wait behind it.

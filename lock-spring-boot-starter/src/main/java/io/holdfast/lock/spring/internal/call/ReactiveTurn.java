@@ -25,7 +25,6 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
-import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.publisher.Operators;
 import reactor.core.scheduler.Schedulers;
@@ -58,7 +57,7 @@ import reactor.core.scheduler.Schedulers;
  * waits for a call that encloses the other        starts at once
  *   (two locks, nested in opposite order)
  * is a Flux that has no demand, and has emitted   starts
- *   nothing since the last check
+ *   nothing for a time: see awaitStall
  * waits in any other way, or is just slow         starts after OVERLAP_LIMIT if it was made while
  *                                                   the transaction held the lock. Otherwise it
  *                                                   is refused after REFUSAL_LIMIT
@@ -76,10 +75,9 @@ final class ReactiveTurn {
 
   private static final Duration OVERLAP_LIMIT = Duration.ofSeconds(30);
   private static final Duration REFUSAL_LIMIT = Duration.ofMinutes(10);
-  private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
-
-  /** For a call that the subscriber of the running Flux may have made, as with flatMap. */
-  private static final Duration SHORT_CHECK_INTERVAL = Duration.ofMillis(10);
+  private static final Duration SHORT_STALL = Duration.ofMillis(10);
+  private static final Duration LONG_STALL = Duration.ofSeconds(1);
+  private static final Duration CHECK_INTERVAL = Duration.ofMillis(100);
 
   /** The lease of the call. A cancellation of the call cancels this future. */
   private final CompletableFuture<CallLease> opened = new CompletableFuture<>();
@@ -119,11 +117,17 @@ final class ReactiveTurn {
    * Adds the call to the queue until it has ended.
    *
    * @param queue the calls of the transaction, newest first; a concurrent collection
+   * @param recursive the methods that the transaction has called from their own subscribers; a
+   *     concurrent collection
    * @param isHeld whether the transaction already holds one of the locks
    * @return completes when the wait has ended
    */
   CompletableFuture<?> enqueue(
-      Deque<ReactiveTurn> queue, Set<String> lockNames, boolean isHeld, Runnable warnOfOverlap) {
+      Deque<ReactiveTurn> queue,
+      Set<LockOperation> recursive,
+      Set<String> lockNames,
+      boolean isHeld,
+      Runnable warnOfOverlap) {
     List<ReactiveTurn> earlier = new ArrayList<>();
     synchronized (queue) {
       names = lockNames;
@@ -148,7 +152,9 @@ final class ReactiveTurn {
             earlier.stream()
                 .map(
                     other ->
-                        excludes(other) ? awaitEnd(other, isHeld, warnOfOverlap) : other.started))
+                        excludes(other)
+                            ? awaitEnd(other, recursive, isHeld, warnOfOverlap)
+                            : other.started))
         .thenRun(() -> earlier.forEach(this::shareRefusalOf));
   }
 
@@ -290,18 +296,12 @@ final class ReactiveTurn {
   }
 
   private CompletableFuture<?> awaitEnd(
-      ReactiveTurn other, boolean isHeld, Runnable warnOfOverlap) {
+      ReactiveTurn other, Set<LockOperation> recursive, boolean isHeld, Runnable warnOfOverlap) {
     boolean mayOverlap = isHeld || other.started.isDone();
-    AtomicLong seen = new AtomicLong(other.emitted.get());
-    // Not at a fixed rate: after a pause of the JVM, two checks in a row would see no progress.
-    Flux<Long> checks =
-        Mono.delay(seen.get() > 0 ? SHORT_CHECK_INTERVAL : CHECK_INTERVAL)
-            .repeat()
-            .take(mayOverlap ? OVERLAP_LIMIT : REFUSAL_LIMIT);
     return Mono.fromFuture(other.started, /* suppressCancel= */ true)
-        .thenMany(checks)
+        .then(awaitStall(other, recursive).take(mayOverlap ? OVERLAP_LIMIT : REFUSAL_LIMIT))
         .takeUntilOther(Mono.fromFuture(other.ended, /* suppressCancel= */ true))
-        .any(check -> other.isStalledAt(seen.getAndSet(other.emitted.get())))
+        .hasElement()
         .doOnNext(
             isStalled -> {
               if (!isStalled && !mayOverlap && !other.ended.isDone()) {
@@ -311,6 +311,46 @@ final class ReactiveTurn {
               }
             })
         .toFuture();
+  }
+
+  /**
+   * Emits when the subscriber of the other call seems to wait for this call. Reactor does not show
+   * who has made a call, so only the length of a stall tells that subscriber from a slow one.
+   *
+   * <pre>
+   * this call                                         the stall that ends its wait
+   * precedes the first value of the other call        LONG_STALL
+   * is of another method, as in rows.concatMap(save)  SHORT_STALL
+   * is of the same method                             LONG_STALL, because two updates of the same
+   *                                                     data look like this
+   * is of a method that has already needed that       any, or a recursive walk would pause for each
+   *   overlap in this transaction                       of its nodes
+   * </pre>
+   */
+  private Mono<?> awaitStall(ReactiveTurn other, Set<LockOperation> recursive) {
+    long count = other.emitted.get();
+    if (count == 0) {
+      return other.stallFor(LONG_STALL);
+    }
+    if (!other.operation.equals(operation)) {
+      return other.stallFor(SHORT_STALL);
+    }
+    if (!recursive.contains(operation)) {
+      return other.stallFor(LONG_STALL).doOnNext(any -> recursive.add(operation));
+    }
+    return other.isStalledAt(count) ? Mono.just(count) : other.stallFor(SHORT_STALL);
+  }
+
+  /** Emits when the Flux has no demand, and has emitted nothing for this time. */
+  private Mono<?> stallFor(Duration time) {
+    Duration interval = Collections.min(List.of(time, CHECK_INTERVAL));
+    AtomicLong seen = new AtomicLong(emitted.get());
+    // Not at a fixed rate: after a pause of the JVM, several checks in a row would see no progress.
+    return Mono.delay(interval)
+        .repeat()
+        .scan(0, (checks, any) -> isStalledAt(seen.getAndSet(emitted.get())) ? checks + 1 : 0)
+        .filter(checks -> checks >= time.dividedBy(interval))
+        .next();
   }
 
   /** Returns whether the Flux has emitted this many values, and may emit no more. */

@@ -317,15 +317,53 @@ class CallOrderTest extends LockFixture {
     assertThat(log).doesNotContain(OVERLAP);
   }
 
-  @Test
-  void walkOfATree_withOneFluxMethod_doesNotPause() {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void walkOfATree_withOneFluxMethod_doesNotPauseForEachParent(boolean changesThreads) {
+    Mono<?> visit = changesThreads ? Mono.delay(Duration.ofMillis(1)) : Mono.empty();
+
     // Would exceed the limit if each of the 40 parents delayed its first child by a second.
-    assertThat(inTransaction(descendants(4).count())).isEqualTo(120);
+    assertThat(inTransaction(descendants(4, visit).count())).isEqualTo(120);
   }
 
-  private Flux<Integer> descendants(int depth) {
+  private Flux<Integer> descendants(int depth, Mono<?> visit) {
     return work.rows(depth == 0 ? 0 : 3)
-        .concatMap(child -> descendants(depth - 1).startWith(child));
+        .concatMap(child -> visit.thenMany(descendants(depth - 1, visit)).startWith(child));
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {20, 100, 900})
+  void callOfTheSameMethod_afterTheFirstValueForASlowSubscriber_losesNoUpdate(
+      int pauseMillis, CapturedOutput log) {
+    useVirtualTime();
+    Duration pause = Duration.ofMillis(pauseMillis);
+    Flux<Long> slow =
+        increment(Mono.fromFuture(gate).thenMany(Flux.range(0, 20)))
+            .concatMap(row -> Mono.delay(pause));
+    Flux<Void> later =
+        Mono.fromFuture(gate).then(Mono.delay(pause)).thenMany(increment(Mono.<Void>empty()));
+    CompletableFuture<Void> result = transactional(Mono.when(slow, later)).toFuture();
+    await().until(() -> gate.getNumberOfDependents() == 2);
+
+    gate.complete(null);
+    time.advanceTimeBy(pause.multipliedBy(20));
+
+    assertThat(result).succeedsWithin(LIMIT);
+    assertThat(database.read(1).block()).isEqualTo(2);
+    assertThat(log).doesNotContain(OVERLAP);
+  }
+
+  @Test
+  void fluxesThatAreZipped_overlapAfterASecond() {
+    useVirtualTime();
+    Flux<Integer> first = work.stream(Mono.fromFuture(gate).thenMany(Flux.range(0, 1_000)));
+    CompletableFuture<Long> count = startBeforeTheGrant(Flux.zip(first, work.rows(1_000)).count());
+    awaitCallAtGate();
+
+    gate.complete(null);
+    time.advanceTimeBy(Duration.ofMillis(1_100));
+
+    assertThat(count).succeedsWithin(LIMIT).isEqualTo(1_000L);
   }
 
   @Test
