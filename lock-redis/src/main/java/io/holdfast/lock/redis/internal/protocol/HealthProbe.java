@@ -1,11 +1,11 @@
 package io.holdfast.lock.redis.internal.protocol;
 
 import io.holdfast.lock.engine.runtime.Engine;
+import io.holdfast.lock.engine.runtime.Stages;
 import io.holdfast.lock.redis.internal.script.RedisKeys;
 import io.holdfast.lock.redis.internal.script.ScriptExecutor;
 import io.holdfast.lock.redis.internal.script.Scripts;
 import io.holdfast.lock.spi.BackendException;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.IntStream;
 
@@ -14,16 +14,14 @@ record HealthProbe(ScriptExecutor redis, RedisKeys keys, ReplicatedGrants grants
 
   CompletionStage<Void> run() {
     IntStream slots = keys.profile().isSharded() ? redis.sampleSlots() : IntStream.of(0);
-    CompletableFuture<?>[] checks = slots.mapToObj(this::check).toArray(CompletableFuture[]::new);
-    return CompletableFuture.allOf(checks).exceptionally(HealthProbe::rethrow);
+    return Stages.allOf(slots.mapToObj(this::check)).exceptionally(HealthProbe::rethrow);
   }
 
-  private CompletableFuture<Void> check(int slot) {
+  private CompletionStage<Void> check(int slot) {
     String key = keys.health(slot);
     return redis
         .run(Scripts.HEALTH, new String[] {key})
-        .thenCompose(reply -> grants.checkReplicas(key))
-        .toCompletableFuture();
+        .thenCompose(reply -> grants.checkReplicas(key));
   }
 
   /** A lock would fail in the same way, unless the user may access only some lock names. */
