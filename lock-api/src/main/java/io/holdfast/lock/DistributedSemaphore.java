@@ -45,9 +45,10 @@ public interface DistributedSemaphore {
   int available();
 
   /**
-   * Permanently changes the number of permits for all clients. The new number overrides the
-   * capacity that clients pass to {@link LockClient#semaphore}. Waiters for which there are now
-   * enough permits are served immediately; existing leases are not affected.
+   * Changes the number of permits for all clients, until Redis loses its data. The new number
+   * overrides the capacity that clients pass to {@link LockClient#semaphore}, which then only
+   * limits how many permits one call may request. Waiters for which there are now enough permits
+   * are served immediately; existing leases are not affected.
    *
    * @param capacity 1 or more
    * @throws LockUnavailableException if the backend did not reply; the change may have been made
