@@ -15,6 +15,9 @@ import reactor.core.publisher.Mono;
  *
  * <p>The loss of the lease does not stop the work. Call {@link Lease#ensureHeld()} in the work, or
  * stop the work when {@link Lease#ended()} completes.
+ *
+ * <p>This class needs {@code reactor-core}, which is an optional dependency of {@code lock-api} and
+ * comes with Lettuce.
  */
 public final class ReactiveLease {
 
