@@ -23,10 +23,10 @@ final class Lab implements AutoCloseable {
 
   /** What fails. */
   enum Fault {
-    PAUSE("a process is paused for longer than a lease"),
-    PAUSE_AND_STALL("a process is paused, and the other one waits for a slow service"),
-    REDIS_EMPTIED("the master is killed and restarts empty"),
-    FAILOVER("the master is killed, and its replica is promoted"),
+    PAUSE("a process is paused for longer than the lease time"),
+    PAUSE_AND_STALL("a process is paused, while the other process waits for a slow service"),
+    REDIS_EMPTIED("the Redis master is killed, and restarts without its data"),
+    FAILOVER("the Redis master is killed, and its replica is promoted"),
     CONNECTIONS_CUT("all connections to Redis are closed");
 
     private final String text;

@@ -21,15 +21,15 @@ final class Main {
       Usage: examples/run lost-updates [--minutes N] [--planted-bugs] [--out FILE]
 
       Processes move money between accounts in PostgreSQL under the locks of several libraries,
-      while Redis is killed, emptied and failed over, and processes are paused for longer than a
-      lease. Counts the updates that were lost. Needs redis-server and PostgreSQL.
+      while Redis restarts without its data or fails over, and processes are paused for longer than
+      the lease time. Counts the updates that were lost. Needs redis-server and PostgreSQL.
 
-        --minutes N      how long, 1 to 1440; default 3
+        --minutes N      how long to cause faults, 1 to 1440; default 3
         --planted-bugs   also runs two broken versions of fencing, which must both lose updates
-        --out FILE       where the page with the first lost updates goes; default lost-updates.html
+        --out FILE       the file for the HTML report; default lost-updates.html
 
-      Exit status: 0 if Holdfast with fencing has lost nothing, and everything that must lose
-      updates has lost some; 1 if not; 2 for invalid arguments.
+      Exit status: 0 if Holdfast with fencing has lost no update, while the transfers without a
+      lock and any broken versions of fencing have lost updates; 1 if not; 2 for invalid arguments.
       """;
 
   private static final List<Setup> COMPARED =
@@ -65,14 +65,14 @@ final class Main {
       return ExitStatus.SUCCESS;
     }
     out.printf(
-        "Starting PostgreSQL, Redis and the workers. Faults then follow for %s min.%n",
+        "Starting PostgreSQL, Redis and the workers. The lab then causes faults for %s min.%n",
         time.toMinutes());
     try (Lab lab = new Lab(setups, out)) {
       List<Lab.Result> results = lab.run(time);
       print(results);
       Files.writeString(page, Page.of(results, lab.events()));
       out.printf(
-          "%nThis page shows the first lost update of each lock: %s%n",
+          "%nThis report shows the first lost update under each lock: %s%n",
           page.toAbsolutePath().toUri());
       return isAsExpected(results) ? ExitStatus.SUCCESS : ExitStatus.FAILURE;
     } catch (SQLException e) {

@@ -32,8 +32,8 @@ final class Page {
       </head>
       <body>
       <h1>The first lost update under each lock</h1>
-      <p>A bar is a transfer, from reading a balance to writing it. The blue one had read before the
-      red one wrote, and has overwritten it.</p>
+      <p>A bar is a transfer, from reading a balance to writing it. The blue transfer read the
+      balance before the red transfer wrote it, and then overwrote that update.</p>
       """;
 
   private Page() {}

@@ -6,12 +6,12 @@ enum Setup {
   SHEDLOCK("ShedLock, `safeUpdate`"),
   SPRING_INTEGRATION("Spring Integration"),
   REDISSON("Redisson `RLock`"),
-  REDISSON_CHECKED("Redisson `RFencedLock`, own SQL at the write"),
-  REDISSON_CLAIMED("Redisson `RFencedLock`, own SQL also before the read"),
+  REDISSON_CHECKED("Redisson `RFencedLock`, token checked at the write"),
+  REDISSON_CLAIMED("Redisson `RFencedLock`, token checked before the read and at the write"),
   HOLDFAST("Holdfast"),
   FENCED("Holdfast, `fenced = true`"),
-  NO_CLAIM("planted bug: no claim"),
-  NO_COMPARISON("planted bug: no comparison");
+  NO_CLAIM("fencing broken on purpose: token not stored before the read"),
+  NO_COMPARISON("fencing broken on purpose: token not checked at the commit");
 
   private final String title;
 

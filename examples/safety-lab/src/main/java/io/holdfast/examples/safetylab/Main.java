@@ -62,6 +62,8 @@ public final class Main {
     } catch (IOException e) {
       throw new UncheckedIOException("cannot write " + arguments.out() + ": " + e, e);
     }
-    out.printf("%nThe page is in %s (seed %d).%n", arguments.out(), lab.seed());
+    out.printf(
+        "%nThe HTML page with these simulated results is in %s (seed %d).%n",
+        arguments.out(), lab.seed());
   }
 }

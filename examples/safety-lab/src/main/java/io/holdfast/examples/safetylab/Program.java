@@ -64,12 +64,12 @@ record Program(
               LockSetup.REDLOCK,
               LockSetup.ONE_REDIS_FENCED),
           """
-          Kills the master that a lock is on before the lock was replicated; Sentinels promote a
-          replica, and a second client gets the lock. Then the same with WAIT, with RedLock and with
-          fencing. All of it happens in virtual time and is drawn on one page. Then causes failovers
-          on real redis-server processes, which takes a few minutes, and compares with Redisson.
+          First simulates a master that dies before it has replicated a lock. Sentinels promote a
+          replica, and a second client gets the lock. The simulation is repeated with WAIT, RedLock
+          and fencing, and the results are written to an HTML page. Then causes failovers on real
+          redis-server processes for about five minutes, and compares Holdfast with Redisson.
           """,
-          "the results match docs/operations.md",
+          "the simulation ends as expected and Holdfast recovers in time",
           lab ->
               lab.verdicts(Scenario.FAILOVER)
                       .equals(List.of(DATA_LOST, EXCLUSIVE, EXCLUSIVE, REFUSED))
