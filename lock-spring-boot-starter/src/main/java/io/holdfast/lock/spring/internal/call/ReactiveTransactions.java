@@ -1,7 +1,6 @@
 package io.holdfast.lock.spring.internal.call;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import io.holdfast.lock.spring.internal.method.LockOperation;
 import java.time.Duration;
 import java.util.Deque;
 import java.util.HashSet;
@@ -46,8 +45,8 @@ final class ReactiveTransactions implements Transactions, TransactionSynchroniza
   /** The calls in progress, newest first. */
   private final Deque<ReactiveTurn> calls = new ConcurrentLinkedDeque<>();
 
-  /** The methods whose calls have had to overlap a call of the same method. */
-  private final Set<LockOperation> recursive = ConcurrentHashMap.newKeySet();
+  /** Cleared at the end of each transaction, also of an inner one. */
+  private final Set<ReactiveTurn.Recursion> recursions = ConcurrentHashMap.newKeySet();
 
   /** The leases of its calls, from the start of their acquisition, whether kept or not. */
   private final Set<SharedLease> ofCalls = ConcurrentHashMap.newKeySet();
@@ -127,7 +126,7 @@ final class ReactiveTransactions implements Transactions, TransactionSynchroniza
     for (CallLease call = outer; call != null; call = call.outer()) {
       call.names().forEach(own::remove);
     }
-    return turn.enqueue(calls, recursive, own, !kept(List.copyOf(own)).isEmpty(), warnOfOverlap);
+    return turn.enqueue(calls, recursions, own, !kept(List.copyOf(own)).isEmpty(), warnOfOverlap);
   }
 
   /** A coroutine can still make a call after the rollback, until its cancellation reaches it. */
@@ -232,6 +231,7 @@ final class ReactiveTransactions implements Transactions, TransactionSynchroniza
 
   @Override
   public Mono<Void> afterCompletion(int status) {
+    recursions.clear();
     List<SharedLease> ended;
     synchronized (this) {
       ended = innermostLeases();

@@ -70,11 +70,15 @@ final class ReactiveTurn {
   /** A failed acquisition of the call {@code of}, which began at the nanoTime {@code since}. */
   private record Refusal(ReactiveTurn of, long since, LockException cause) {}
 
+  /** A method whose call has had to overlap an earlier call of it, and the locks of that call. */
+  record Recursion(LockOperation operation, Set<String> names) {}
+
   static final String ADVICE =
       "Lock the outer method too, and make calls that read and then write one after the other";
 
   private static final Duration OVERLAP_LIMIT = Duration.ofSeconds(30);
   private static final Duration REFUSAL_LIMIT = Duration.ofMinutes(10);
+  private static final Duration RECURSION_STALL = Duration.ofMillis(1);
   private static final Duration SHORT_STALL = Duration.ofMillis(10);
   private static final Duration LONG_STALL = Duration.ofSeconds(1);
   private static final Duration CHECK_INTERVAL = Duration.ofMillis(100);
@@ -117,14 +121,13 @@ final class ReactiveTurn {
    * Adds the call to the queue until it has ended.
    *
    * @param queue the calls of the transaction, newest first; a concurrent collection
-   * @param recursive the methods that the transaction has called from their own subscribers; a
-   *     concurrent collection
+   * @param recursions those of the transaction; a concurrent collection
    * @param isHeld whether the transaction already holds one of the locks
    * @return completes when the wait has ended
    */
   CompletableFuture<?> enqueue(
       Deque<ReactiveTurn> queue,
-      Set<LockOperation> recursive,
+      Set<Recursion> recursions,
       Set<String> lockNames,
       boolean isHeld,
       Runnable warnOfOverlap) {
@@ -153,7 +156,7 @@ final class ReactiveTurn {
                 .map(
                     other ->
                         excludes(other)
-                            ? awaitEnd(other, recursive, isHeld, warnOfOverlap)
+                            ? awaitEnd(other, recursions, isHeld, warnOfOverlap)
                             : other.started))
         .thenRun(() -> earlier.forEach(this::shareRefusalOf));
   }
@@ -296,10 +299,10 @@ final class ReactiveTurn {
   }
 
   private CompletableFuture<?> awaitEnd(
-      ReactiveTurn other, Set<LockOperation> recursive, boolean isHeld, Runnable warnOfOverlap) {
+      ReactiveTurn other, Set<Recursion> recursions, boolean isHeld, Runnable warnOfOverlap) {
     boolean mayOverlap = isHeld || other.started.isDone();
     return Mono.fromFuture(other.started, /* suppressCancel= */ true)
-        .then(awaitStall(other, recursive).take(mayOverlap ? OVERLAP_LIMIT : REFUSAL_LIMIT))
+        .then(awaitStall(other, recursions).take(mayOverlap ? OVERLAP_LIMIT : REFUSAL_LIMIT))
         .takeUntilOther(Mono.fromFuture(other.ended, /* suppressCancel= */ true))
         .hasElement()
         .doOnNext(
@@ -323,22 +326,21 @@ final class ReactiveTurn {
    * is of another method, as in rows.concatMap(save)  SHORT_STALL
    * is of the same method                             LONG_STALL, because two updates of the same
    *                                                     data look like this
-   * is of a method that has already needed that       any, or a recursive walk would pause for each
-   *   overlap in this transaction                       of its nodes
+   * has already needed that overlap in this           RECURSION_STALL, or a walk of a tree would
+   *   transaction, for the same locks                   pause at each node
    * </pre>
    */
-  private Mono<?> awaitStall(ReactiveTurn other, Set<LockOperation> recursive) {
-    long count = other.emitted.get();
-    if (count == 0) {
+  private Mono<?> awaitStall(ReactiveTurn other, Set<Recursion> recursions) {
+    if (other.emitted.get() == 0) {
       return other.stallFor(LONG_STALL);
     }
     if (!other.operation.equals(operation)) {
       return other.stallFor(SHORT_STALL);
     }
-    if (!recursive.contains(operation)) {
-      return other.stallFor(LONG_STALL).doOnNext(any -> recursive.add(operation));
-    }
-    return other.isStalledAt(count) ? Mono.just(count) : other.stallFor(SHORT_STALL);
+    Recursion recursion = new Recursion(operation, names);
+    return recursions.contains(recursion)
+        ? other.stallFor(RECURSION_STALL)
+        : other.stallFor(LONG_STALL).doOnNext(any -> recursions.add(recursion));
   }
 
   /** Emits when the Flux has no demand, and has emitted nothing for this time. */

@@ -79,6 +79,11 @@ class CallOrderTest extends LockFixture {
       return Flux.from(work);
     }
 
+    @DistributedLock(name = "order", key = "#{#key}", waitTime = "1m")
+    public <T> Flux<T> streamOf(String key, Publisher<T> work) {
+      return Flux.from(work);
+    }
+
     @DistributedLock(name = "book", kind = LockKind.READ, waitTime = "0s")
     public <T> Mono<T> read(Mono<T> work) {
       return work;
@@ -329,6 +334,51 @@ class CallOrderTest extends LockFixture {
   private Flux<Integer> descendants(int depth, Mono<?> visit) {
     return work.rows(depth == 0 ? 0 : 3)
         .concatMap(child -> visit.thenMany(descendants(depth - 1, visit)).startWith(child));
+  }
+
+  @Test
+  void deepRecursion_afterAWalk_doesNotOverflowTheStack() {
+    assertThat(inTransaction(walk("a").then(chain(200, Mono.empty()).count()))).isZero();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void recursiveCalls_afterAWalkOfAnotherLockOrTransaction_runInTheirOrder(boolean isSameLock) {
+    Mono<Void> walk =
+        isSameLock ? with(TransactionDefinition.PROPAGATION_REQUIRES_NEW, walk("a")) : walk("b");
+    useVirtualTime();
+    CompletableFuture<Void> walked = new CompletableFuture<>();
+    Mono<Void> write = Mono.fromRunnable(() -> events.add("+")).then(Mono.fromFuture(gate, true));
+    CompletableFuture<Void> result =
+        transactional(walk.doOnSuccess(walked::complete).then(chain(2, write).then())).toFuture();
+    await()
+        .until(
+            () -> {
+              time.advanceTimeBy(walked.isDone() ? Duration.ZERO : Duration.ofMillis(100));
+              return !events.isEmpty();
+            });
+
+    time.advanceTimeBy(Duration.ofMillis(500));
+    await().during(Duration.ofMillis(200)).until(() -> events.size() == 1);
+    gate.complete(null);
+
+    assertThat(result).succeedsWithin(LIMIT);
+    assertThat(events).hasSize(2);
+  }
+
+  /** Returns calls that have to overlap, because the subscriber of the first makes the others. */
+  private Mono<Void> walk(String key) {
+    return work.streamOf(key, Flux.range(0, 3))
+        .concatMap(child -> work.streamOf(key, Flux.empty()))
+        .then();
+  }
+
+  /** Returns calls that emit a value, for which the next call is made, and then write. */
+  private Flux<Void> chain(int length, Mono<Void> write) {
+    return length == 0
+        ? Flux.empty()
+        : work.streamOf("a", Flux.just(1).concatWith(write.cast(Integer.class)))
+            .concatMap(value -> chain(length - 1, write));
   }
 
   @ParameterizedTest
