@@ -124,8 +124,6 @@
               <excludes>
                 <!-- It builds its own clients, so Spring's settings would change nothing. -->
                 <exclude>**/OperatorAdviceIT*</exclude>
-              </excludes>
-              <excludes>
                 <exclude>**/MovingToANewRedisIT*</exclude>
               </excludes>
               <archive>
