@@ -240,13 +240,20 @@ public abstract class ConcurrentCallsContract extends LockFixture {
     return context.getBean(ActiveCalls.class).count();
   }
 
-  /** Counts polls, so that a pause of the whole process does not count. */
+  /**
+   * Counts polls, so that a pause of the whole process does not count. Checks the count that ended
+   * the wait, because a second reading could see a cancelled call whose turn has come late. Such a
+   * call is counted for a moment, although it acquires nothing.
+   */
   private void assertFreeWithinASecond(String description) {
     AtomicInteger polls = new AtomicInteger();
-    await()
-        .pollInterval(Duration.ofMillis(10))
-        .until(() -> calls() == 0 || (completing.get() == 0 && polls.incrementAndGet() == 100));
-    assertThat(calls()).as("locks that are still held after %s", description).isZero();
+    long held =
+        await()
+            .pollInterval(Duration.ofMillis(10))
+            .until(
+                this::calls,
+                count -> count == 0 || (completing.get() == 0 && polls.incrementAndGet() == 100));
+    assertThat(held).as("locks that are still held after %s", description).isZero();
   }
 
   /** Returns how many of the calls are refused. Each begins when the last one has returned. */
