@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.TimeoutException;
 import java.util.function.IntConsumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -761,6 +762,45 @@ class CallOrderTest extends LockFixture {
             lock("a", noted("3"))));
 
     assertThat(events).containsExactly("+1", "-1", "+3", "-3");
+  }
+
+  @Test
+  void timeout_thatIsIgnored_losesAnUpdate() {
+    Mono<Void> ignored = timeoutDuringAWrite().onErrorComplete(TimeoutException.class);
+
+    inTransaction(ignored.then(overtakingCall()));
+
+    assertThat(database.writeCount(1)).isEqualTo(2);
+    assertThat(database.read(1).block()).isOne();
+  }
+
+  @Test
+  void timeout_thatFailsTheTransaction_losesNoUpdate() {
+    Mono<Void> failing = timeoutDuringAWrite().doOnError(any -> gate.complete(null));
+
+    assertThatThrownBy(() -> inTransaction(failing)).hasCauseInstanceOf(TimeoutException.class);
+    inTransaction(overtakingCall());
+
+    assertThat(database.writeCount(1)).isOne();
+    assertThat(database.read(1).block()).isOne();
+  }
+
+  /** Returns a call that times out after it has sent a write. The write waits for the gate. */
+  private Mono<Void> timeoutDuringAWrite() {
+    CompletableFuture<Void> isSent = new CompletableFuture<>();
+    Mono<Void> write =
+        Mono.deferContextual(
+            current -> {
+              Mono.fromFuture(gate).then(database.write(1, 1)).contextWrite(current).subscribe();
+              isSent.complete(null);
+              return Mono.never();
+            });
+    return lock("a", write).timeout(Mono.fromFuture(isSent));
+  }
+
+  /** Returns a call that opens the gate between its read and its write. */
+  private Mono<Void> overtakingCall() {
+    return increment(Mono.fromRunnable(() -> gate.complete(null))).then();
   }
 
   @Test
