@@ -59,6 +59,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Locks on the {@link StandIn}s for rented services. Each also has a slow contract test. */
+@Tag("ci")
 class RentedRedisIT {
 
   @Nested

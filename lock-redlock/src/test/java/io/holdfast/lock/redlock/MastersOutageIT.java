@@ -22,6 +22,7 @@ import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -35,6 +36,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @EnabledIf("io.holdfast.server.testing.RealRedis#isAvailable")
 @ExtendWith(QuorumWarmUp.class)
 @Execution(ExecutionMode.CONCURRENT) // Each test has its own servers, and mostly waits.
+@Tag("ci")
 class MastersOutageIT {
 
   private static final String LOCK = "job";

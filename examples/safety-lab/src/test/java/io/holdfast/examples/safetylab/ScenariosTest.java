@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Timeout;
  * Redlock with fencing, in this order.
  */
 @Timeout(value = 10, unit = TimeUnit.MINUTES) // They compute for long on a busy machine.
+@Tag("ci")
 class ScenariosTest {
 
   private static final long[] SEEDS =
@@ -32,7 +33,6 @@ class ScenariosTest {
   }
 
   @Test
-  @Tag("ci")
   void longWork_isSafeWithAWatchdog() {
     assertVerdicts(Scenario.LONG_WORK, DATA_LOST, EXCLUSIVE, EXCLUSIVE, EXCLUSIVE, EXCLUSIVE);
   }
@@ -55,7 +55,6 @@ class ScenariosTest {
   }
 
   @Test
-  @Tag("ci")
   void longPause_isSafeOnlyWithFencing() {
     assertVerdicts(Scenario.LONG_PAUSE, DATA_LOST, DATA_LOST, REFUSED, DATA_LOST, REFUSED);
   }

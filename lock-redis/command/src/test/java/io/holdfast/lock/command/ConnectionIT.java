@@ -25,6 +25,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @EnabledIf("io.holdfast.server.testing.RealRedis#isAvailable")
 @Execution(ExecutionMode.CONCURRENT)
 @DisabledOnOs(value = OS.WINDOWS, disabledReason = "runs POSIX programs")
+@Tag("ci")
 class ConnectionIT {
 
   private static final String PASSWORD = "s3cret/word";
@@ -118,7 +119,6 @@ class ConnectionIT {
   }
 
   @Test
-  @Tag("ci")
   void tls_besideAUri_isUsed() {
     TlsCertificate certificate = TlsCertificate.selfSigned("127.0.0.1");
     try (InMemoryRedis server = InMemoryRedis.builder().tls(certificate).start()) {
@@ -133,7 +133,6 @@ class ConnectionIT {
   }
 
   @Test
-  @Tag("ci")
   void silentServers_areNotTakenForACluster() {
     try (RealRedis a = RealRedis.start();
         RealRedis b = RealRedis.start();

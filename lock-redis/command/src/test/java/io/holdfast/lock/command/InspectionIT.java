@@ -14,6 +14,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.parallel.Execution;
@@ -24,6 +25,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** What the command shows of the locks of another process on a real server. */
 @EnabledIf("io.holdfast.server.testing.RealRedis#isAvailable")
 @Execution(ExecutionMode.CONCURRENT)
+@Tag("ci")
 class InspectionIT {
 
   private static RealRedis redis;

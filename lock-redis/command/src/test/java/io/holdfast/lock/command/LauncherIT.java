@@ -32,6 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** The built command as a process: one test for each fact that needs one. */
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
 @EnabledOnOs(value = OS.LINUX, disabledReason = "needs /proc, and the script command of util-linux")
+@Tag("ci")
 class LauncherIT {
 
   /**
@@ -138,7 +139,6 @@ class LauncherIT {
   }
 
   @Test
-  @Tag("ci")
   void sigterm_toTheGroup_keepsTheLockUntilAnOrphanHasCleanedUpUndisturbed() throws Exception {
     String cleanUp = "trap \"echo again\" TERM; echo > asked; " + AWAIT_TEST + "; echo clean; exit";
     folder.write("worker.sh", "trap '" + cleanUp + "' TERM; " + ENDLESS);
@@ -247,7 +247,6 @@ class LauncherIT {
   }
 
   @Test
-  @Tag("ci")
   @EnabledIf("io.holdfast.server.testing.RealRedis#isAvailable")
   void coldProcess_withAllDefaults_runsItsProgramAtTheFirstTry() throws Exception {
     try (RealRedis real = RealRedis.start()) {

@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Test;
 
 /** A holder and a waiter while the cluster changes. */
 @DisplayName("[embedded] Cluster that changes")
+@Tag("ci")
 class ClusterChangesIT extends MatrixFixture {
 
   private static final String NAME = "job";

@@ -26,6 +26,7 @@ import org.junit.jupiter.api.condition.EnabledIf;
 /** A master that fails, and the replica that real Sentinels promote. */
 @DisplayName("[real] Sentinel")
 @EnabledIf("io.holdfast.server.testing.RealRedis#isAvailable")
+@Tag("ci")
 class SentinelFailoverIT extends MatrixFixture {
 
   private static final String NAME = "job";
@@ -89,7 +90,6 @@ class SentinelFailoverIT extends MatrixFixture {
   }
 
   @Test
-  @Tag("ci")
   void unresponsiveMaster_isReplacedByMasterFromSentinel() throws Exception {
     try (LockClient client = connect()) {
       Lease lease = client.lock(NAME).acquire();

@@ -6,11 +6,13 @@ import io.holdfast.server.embedded.InMemoryRedis;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import redis.clients.jedis.Jedis;
 import redis.clients.jedis.Transaction;
 import redis.clients.jedis.params.SetParams;
 
+@Tag("ci")
 class JedisIT {
 
   private InMemoryRedis server;

@@ -14,11 +14,13 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Checks the list of commands in the documentation. {@code -Dcompatibility.write=true} updates it.
  */
+@Tag("ci")
 class CompatibilityIT {
 
   private static final Path PAGE = Path.of("docs", "compatibility.md");

@@ -15,6 +15,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 /** Replies to every sequence below {@code differential} are the same as those of a real server. */
 @EnabledIf("io.holdfast.server.testing.RealRedis#isVersion70")
 @Execution(ExecutionMode.CONCURRENT) // Thousands of sequences, which mostly wait for replies.
+@Tag("ci")
 class DifferentialIT {
 
   /** Servers that no sequence uses at the moment. */

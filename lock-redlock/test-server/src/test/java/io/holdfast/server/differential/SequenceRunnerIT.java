@@ -5,10 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.holdfast.server.embedded.InMemoryRedis;
 import java.net.URI;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Sequences run in any order, so none may depend on what ran before it. */
+@Tag("ci")
 class SequenceRunnerIT {
 
   @ParameterizedTest

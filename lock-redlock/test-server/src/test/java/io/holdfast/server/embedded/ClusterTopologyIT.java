@@ -16,6 +16,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** Clusters from {@link Topology#cluster}, and operations on them. */
 @Execution(ExecutionMode.CONCURRENT) // The tests wait for timeouts, on separate servers.
+@Tag("ci")
 class ClusterTopologyIT {
 
   private static final String KEY = "b"; // In a slot of the first master.
@@ -56,7 +57,6 @@ class ClusterTopologyIT {
   }
 
   @Test
-  @Tag("ci")
   void master_isIsolated_losesWritesMadeBeforeItNoticed() {
     InMemoryRedis former = cluster.masterOf(KEY);
     InMemoryRedis replica = cluster.replicasOf(former).get(0);
@@ -81,7 +81,6 @@ class ClusterTopologyIT {
   }
 
   @Test
-  @Tag("ci")
   void promote_formerMaster_waitsUntilMastersMayVoteAgain() {
     InMemoryRedis first = cluster.masterOf(KEY);
     InMemoryRedis second = cluster.replicasOf(first).get(0);

@@ -6,10 +6,12 @@ import io.holdfast.server.faults.LinkFault;
 import io.holdfast.server.faults.ServerFault;
 import io.holdfast.server.testing.RespClient;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Deprecated methods still work. */
 @SuppressWarnings("deprecation") // Tests the deprecated methods.
+@Tag("ci")
 class DeprecatedMethodsIT {
 
   @Test

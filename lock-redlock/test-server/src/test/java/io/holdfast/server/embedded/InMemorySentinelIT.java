@@ -2,8 +2,10 @@ package io.holdfast.server.embedded;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("ci")
 class InMemorySentinelIT {
 
   private static final String[] GET_MASTER = {"SENTINEL", "GET-MASTER-ADDR-BY-NAME", "main"};

@@ -8,9 +8,11 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Pending connections, and changes of the listening port by CONFIG SET. */
+@Tag("ci")
 class ListeningIT {
 
   private final InMemoryRedis redis = InMemoryRedis.start();

@@ -32,6 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** The server as a process, as tools start and monitor redis-server. */
 @ExtendWith(BusyMachine.class)
 @DisabledOnOs(value = OS.WINDOWS, disabledReason = "needs bash, signals and POSIX permissions")
+@Tag("ci")
 class MainIT {
 
   @TempDir private Path dir;
@@ -257,7 +258,6 @@ class MainIT {
   }
 
   @Test
-  @Tag("ci")
   void debug_hangOrCrash_isReported() {
     try (ServerProcess server =
             ServerProcess.start(dir, "--port", port, "--enable-debug-command", "yes");
@@ -284,7 +284,6 @@ class MainIT {
   }
 
   @Test
-  @Tag("ci")
   void debugRestart_restartsInTheSameProcess_withSavedData() throws IOException {
     Path conf = conf("port " + port + "\nenable-debug-command yes\nsave 900 1\n");
     try (ServerProcess server = ServerProcess.start(dir, conf.toString())) {

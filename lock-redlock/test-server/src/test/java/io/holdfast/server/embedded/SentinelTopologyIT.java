@@ -16,6 +16,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** Topologies with Sentinels from {@link Topology#sentinel}, and operations on them. */
 @Execution(ExecutionMode.CONCURRENT) // The tests wait for timeouts, on separate servers.
+@Tag("ci")
 class SentinelTopologyIT {
 
   private Topology topology;
@@ -99,7 +100,6 @@ class SentinelTopologyIT {
   }
 
   @Test
-  @Tag("ci")
   void promote_replica_becomesPrimary() {
     InMemoryRedis former = topology.primary();
     InMemoryRedis next = topology.replicas().get(1);

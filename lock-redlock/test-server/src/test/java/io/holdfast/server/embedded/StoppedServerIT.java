@@ -14,11 +14,13 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** No call on a stopped, closed or busy server blocks forever. */
 @ExtendWith(BusyMachine.class)
+@Tag("ci")
 class StoppedServerIT {
 
   private static final String ENDLESS_SCRIPT = "while true do end";

@@ -7,11 +7,13 @@ import io.holdfast.server.testing.RespClient;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Snapshots, resets and recordings: what a test does with its server apart from sending commands.
  */
+@Tag("ci")
 class TestSupportIT {
 
   private static final String LIBRARY =

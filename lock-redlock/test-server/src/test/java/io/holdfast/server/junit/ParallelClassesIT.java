@@ -6,6 +6,7 @@ import io.holdfast.server.embedded.InMemoryRedis;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -14,6 +15,7 @@ import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** Two test classes that run at the same time and inherit one static field. */
+@Tag("ci")
 class ParallelClassesIT {
 
   private static final CountDownLatch FIRST_RUNS = new CountDownLatch(1);

@@ -15,6 +15,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.io.TempDir;
@@ -26,6 +27,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * The dumps below {@code rdb} are from real servers with cluster mode on, after {@link #COMMANDS};
  * that of Redis also has the ID of a message that was added with {@code IDMP} and deleted.
  */
+@Tag("ci")
 class LaterDumpsIT {
 
   private static final List<String> COMMANDS =

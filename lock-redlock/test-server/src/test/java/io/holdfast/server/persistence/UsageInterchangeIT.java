@@ -8,6 +8,7 @@ import io.holdfast.server.testing.RealRedis;
 import io.holdfast.server.testing.RespClient;
 import java.nio.file.Path;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -15,6 +16,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** RDB files preserve the access frequency and idle time of keys, in both directions. */
 @EnabledIf("io.holdfast.server.testing.RealRedis#isAvailable")
+@Tag("ci")
 class UsageInterchangeIT {
 
   private static final int MAX_TEST_SECONDS = 600;

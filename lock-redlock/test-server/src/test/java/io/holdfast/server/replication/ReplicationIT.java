@@ -6,6 +6,7 @@ import io.holdfast.server.testing.EitherServer;
 import io.holdfast.server.testing.EitherServer.Kind;
 import io.holdfast.server.testing.Seeds;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -13,6 +14,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Embedded and real servers replicate each other. */
 @EnabledIf("io.holdfast.server.testing.RealRedis#isAvailable")
+@Tag("ci")
 class ReplicationIT {
 
   /**

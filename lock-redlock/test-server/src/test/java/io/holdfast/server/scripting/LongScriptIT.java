@@ -19,6 +19,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Endless scripts: the replies to other clients, and how the scripts are killed. */
 @ExtendWith(BusyMachine.class)
+@Tag("ci")
 class LongScriptIT {
 
   /** Tests that run on the embedded and on a real server. */

@@ -4,9 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.server.embedded.InMemoryRedis;
 import io.holdfast.server.testing.RespClient;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Some services refuse a command in scripts that Redis allows there. */
+@Tag("ci")
 class RefusedCommandIT {
 
   @Test

@@ -9,10 +9,12 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
 
 /** Client-side caching tracks the keys that a script reads for the client that runs it. */
+@Tag("ci")
 class ScriptTrackingIT {
 
   /** Tests that run on the embedded and on a real server. */

@@ -16,12 +16,14 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Behavior of clients and callers when the event loop fails. */
 @ExtendWith(BusyMachine.class)
+@Tag("ci")
 class TcpServerIT {
 
   private static final InetAddress LOOPBACK = InetAddress.getLoopbackAddress();

@@ -20,6 +20,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIf;
@@ -30,6 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
  * reports what it has seen; the answers of the endpoint are those of {@code locks.json}.
  */
 @EnabledIf("isBrowserInstalled")
+@Tag("ci")
 class LocksPageIT {
 
   private static final String BROWSER = "chromium";

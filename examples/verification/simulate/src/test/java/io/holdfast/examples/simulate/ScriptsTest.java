@@ -23,6 +23,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -30,6 +31,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Checks that the model of the scripts returns the same replies as the scripts on the embedded
  * server's engine.
  */
+@Tag("ci")
 class ScriptsTest {
 
   private static final RedisScript VOTE =

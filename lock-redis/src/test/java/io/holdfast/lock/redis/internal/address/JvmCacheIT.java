@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.security.Security;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -18,6 +19,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Shows that the real cache of this JDK keeps each spelling apart. A file with all spellings of a
  * name stands in for DNS, which needs a new JVM.
  */
+@Tag("ci")
 class JvmCacheIT {
 
   private static final String HOSTS_FILE = "jdk.net.hosts.file";

@@ -28,6 +28,7 @@ import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** The holder in the message of a timeout. */
+@Tag("ci")
 public class HolderInMessageIT {
 
   @Nested

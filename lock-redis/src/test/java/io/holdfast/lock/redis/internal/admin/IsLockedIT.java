@@ -11,12 +11,14 @@ import io.holdfast.lock.ReentrantDistributedLock;
 import io.holdfast.lock.redis.testing.ServerFixture;
 import io.holdfast.lock.redis.testing.TestServer;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The cost of {@code isLocked()}, and its result for keys without an active holder. */
+@Tag("ci")
 class IsLockedIT extends ServerFixture {
 
   private static final Duration HOUR = Duration.ofHours(1);

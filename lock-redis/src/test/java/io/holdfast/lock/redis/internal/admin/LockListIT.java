@@ -37,6 +37,7 @@ import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** The list of the locks of all clients. */
+@Tag("ci")
 class LockListIT {
 
   @Nested
@@ -189,7 +190,6 @@ class LockListIT {
     }
 
     @Test
-    @Tag("ci")
     void list_withMoreLocksThanTheLimit_hasTheFirstByName() {
       LockClient one = connect();
       LockClient other = connect();

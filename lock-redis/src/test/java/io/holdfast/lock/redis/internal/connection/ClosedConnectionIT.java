@@ -12,12 +12,14 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.util.concurrent.Future;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * What Lettuce and the JDK really throw if a server ends the connection during the handshake. Only
  * the messages tell these exceptions from others.
  */
+@Tag("ci")
 class ClosedConnectionIT {
 
   private interface Ending {

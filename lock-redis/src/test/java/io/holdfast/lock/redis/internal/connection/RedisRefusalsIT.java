@@ -31,6 +31,7 @@ import org.junit.jupiter.api.condition.EnabledIf;
  * A server that replies with errors: each is reported clearly, immediately or at the end of the
  * wait time.
  */
+@Tag("ci")
 class RedisRefusalsIT {
 
   @Nested
@@ -76,7 +77,6 @@ class RedisRefusalsIT {
     // ---- transient failures: retried until the deadline
 
     @Test
-    @Tag("ci")
     void outOfMemory_isReported_andHeldLeasesAreStillRenewedAndReleased() throws Exception {
       LockClient client = connect();
       Lease held = client.lock("held", RENEWED).acquire();

@@ -15,10 +15,12 @@ import io.holdfast.lock.redis.testing.TestServer;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A server that rejects writes because its memory is full. */
 @DisplayName("[real]")
+@Tag("ci")
 class RefusedWritesIT extends ServerFixture {
 
   private static final int ATTEMPTS = 20;

@@ -7,12 +7,14 @@ import io.holdfast.server.testing.RealRedis;
 import io.holdfast.server.testing.RespClient;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
 
 /** The run id changes whenever a server may have lost locks, and otherwise stays the same. */
 @DisplayName("[real]")
 @EnabledIf("io.holdfast.server.testing.RealRedis#isAvailable")
+@Tag("ci")
 class ServerFactsIT {
 
   private final RealRedis server = start();

@@ -33,12 +33,14 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
 
 /** Which connections are reset. {@code PacketLossIT} shows the effect on a real network. */
 @DisplayName("[real] Abandoned sockets")
 @EnabledIf("io.holdfast.server.testing.RealRedis#isAvailable")
+@Tag("ci")
 class SocketsIT extends ServerFixture {
 
   /** For each socket that was closed, whether that discarded its unsent data. */

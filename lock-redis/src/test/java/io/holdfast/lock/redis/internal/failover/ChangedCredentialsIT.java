@@ -39,6 +39,7 @@ import reactor.core.publisher.Sinks;
 /** A password that changes while locks are held. */
 @DisplayName("[real] credentials")
 @SuppressWarnings("deprecation") // Lettuce 6 has only RedisCredentialsProvider.
+@Tag("ci")
 class ChangedCredentialsIT extends ServerFixture {
 
   private static final LockOptions RENEWED =
@@ -194,7 +195,6 @@ class ChangedCredentialsIT extends ServerFixture {
   }
 
   @Test
-  @Tag("ci")
   void outdatedPassword_isLoggedOnce_withoutAnyRequest() {
     try (LogWarnings warnings =
         new LogWarnings("io.holdfast.lock.redis.internal.failover.Master")) {
@@ -214,7 +214,6 @@ class ChangedCredentialsIT extends ServerFixture {
   }
 
   @Test
-  @Tag("ci")
   void credentials_areUsedForEachClusterNode() {
     try (RealRedisCluster cluster = RealRedisCluster.start(2)) {
       RedisLocks.Builder builder = RedisContract.patient().cluster().credentials(appCredentials());

@@ -46,6 +46,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
 
 /** A cluster with one node, whose host name has several addresses or cannot be looked up. */
+@Tag("ci")
 class ClusterHostNameIT {
 
   @Nested
@@ -96,7 +97,6 @@ class ClusterHostNameIT {
     }
 
     @Test
-    @Tag("ci")
     void connect_whenSilentAddressesUseUpTheTimeout_stillTriesTheLast() throws IOException {
       connectByName(); // Loads the classes, which may take longer than the timeout.
       List<ServerSocket> silent = new ArrayList<>();
@@ -251,7 +251,6 @@ class ClusterHostNameIT {
     }
 
     @Test
-    @Tag("ci")
     void connect_whenEachAddressNeedsMoreThanASecond_succeeds() {
       FaultyRedis first = link();
       FaultyRedis second = link();
@@ -263,7 +262,6 @@ class ClusterHostNameIT {
     }
 
     @Test
-    @Tag("ci")
     void reconnect_whenEachAddressHasComeToNeedMoreThanASecond_keepsTheLease() {
       List<FaultyRedis> links = List.of(link(), link());
       host.pointAt(links.stream().mapToInt(FaultyRedis::port).toArray());

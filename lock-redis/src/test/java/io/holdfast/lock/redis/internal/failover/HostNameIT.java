@@ -43,6 +43,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
 
 /** A host name that has several addresses, gets a wrong answer, or cannot be looked up. */
+@Tag("ci")
 class HostNameIT {
 
   @Nested
@@ -206,7 +207,6 @@ class HostNameIT {
   @Nested
   @DisplayName("[real]")
   @EnabledIf("io.holdfast.server.testing.RealRedis#isAvailable")
-  @Tag("ci")
   class Real extends Contract {
     @Override
     public TestServer start(String... config) {

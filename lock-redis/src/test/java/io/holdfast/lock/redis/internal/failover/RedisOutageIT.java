@@ -34,6 +34,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A server that is paused, killed or restarted empty, and connections that are cut or stalled. */
+@Tag("ci")
 class RedisOutageIT {
 
   @Nested
@@ -47,7 +48,6 @@ class RedisOutageIT {
 
   @Nested
   @DisplayName("[real]")
-  @Tag("ci")
   class Real extends Outage {
     @Override
     public TestServer start(String... config) {

@@ -14,6 +14,7 @@ import io.lettuce.core.RedisCredentials;
 import io.lettuce.core.RedisCredentialsProvider;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -21,6 +22,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** A user of a Sentinel that may ask for the master, but not subscribe to its events. */
 @DisplayName("[real] Sentinel")
 @SuppressWarnings("deprecation") // Lettuce 6 has only RedisCredentialsProvider.
+@Tag("ci")
 class SentinelRightsIT extends ServerFixture {
 
   private static final int ENOUGH_ATTEMPTS = 5;

@@ -18,9 +18,11 @@ import io.lettuce.core.cluster.models.partitions.RedisClusterNode;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @DisplayName("[embedded] Topology refresh")
+@Tag("ci")
 class TopologyRefresherIT {
 
   /** Lettuce does not document whether its event comes before or after the update. */

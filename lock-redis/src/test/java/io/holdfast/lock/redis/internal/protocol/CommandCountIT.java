@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
 
 /** The commands of a connected client. {@code CommandCountTest} has those that depend on time. */
+@Tag("ci")
 class CommandCountIT {
 
   @Nested

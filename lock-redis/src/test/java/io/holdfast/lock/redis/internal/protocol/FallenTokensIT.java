@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A holder raises the fencing counter above a token that its resource has stored. */
+@Tag("ci")
 class FallenTokensIT {
 
   private static final long AN_HOUR_MICROS = 3_600_000_000L;

@@ -40,6 +40,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Grants that replicas must acknowledge. */
 @ExtendWith(RedisWarmUp.class)
+@Tag("ci")
 class ReplicationIT {
 
   private static final Duration TIMEOUT = Duration.ofMillis(200);
@@ -55,7 +56,6 @@ class ReplicationIT {
 
   @Nested
   @DisplayName("[real]")
-  @Tag("ci")
   class Real extends Replicated {
     @Override
     public TestServer start(String... config) {
@@ -241,7 +241,6 @@ class ReplicationIT {
 
   @Test
   @Timeout(value = 5, unit = MINUTES)
-  @Tag("ci")
   void acknowledgedLock_survivesFailoverToThatReplica() throws Exception {
     try (Topology topology = Topology.primaryWithReplicas(1);
         LockClient client =
@@ -264,7 +263,6 @@ class ReplicationIT {
   @DisplayName("[real] Cluster")
   @EnabledIf("io.holdfast.server.testing.RealRedis#isAvailable")
   @Timeout(value = 5, unit = MINUTES)
-  @Tag("ci")
   class Cluster {
 
     /** The first of two masters has a replica, the second has none. */

@@ -37,6 +37,7 @@ import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** Locks that a client retains after their release until another client waits. */
+@Tag("ci")
 class RetainedLockIT {
 
   @Nested
@@ -50,7 +51,6 @@ class RetainedLockIT {
 
   @Nested
   @DisplayName("[real]")
-  @Tag("ci")
   class Real extends RetainedLock {
     @Override
     public TestServer start(String... config) {
@@ -273,7 +273,6 @@ class RetainedLockIT {
     }
 
     @Test
-    @Tag("ci")
     void idleLockOfDeadClient_isFreeAfterThirdOfLeaseTime() throws Exception {
       FaultyRedis link = link();
       LockOptions sixSeconds = RETAINED.toBuilder().leaseTime(Duration.ofSeconds(6)).build();

@@ -16,12 +16,14 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Two applications use locks of the same name in two databases of one server. Messages and client
  * tracking do not distinguish databases.
  */
+@Tag("ci")
 class SeveralDatabasesIT {
 
   @Nested

@@ -46,6 +46,7 @@ import org.junit.jupiter.api.Test;
 /** What the lock client takes from the application's Lettuce client, and what it leaves alone. */
 @DisplayName("[real] The application's Lettuce client")
 @SuppressWarnings("deprecation") // Lettuce 6 has only RedisCredentialsProvider.
+@Tag("ci")
 class ApplicationClientIT extends ServerFixture {
 
   private LogWarnings log;
@@ -248,7 +249,6 @@ class ApplicationClientIT extends ServerFixture {
    * change. {@code ReturningMasterTest} shows how soon it is back.
    */
   @Test
-  @Tag("ci")
   void subclass_thatConnectsInItsOwnWay_returnsWhenItsNodeIsTheMasterAgain() {
     RealCluster cluster = closed(RealCluster.start(1));
     RedisClient own = new CustomClient(cluster.nodes().get(0).uri());

@@ -33,6 +33,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** Clients that are closed before, during and soon after an outage. */
 @DisplayName("[embedded]")
+@Tag("ci")
 class CloseAfterOutageIT {
 
   private static final int AT_A_TIME = 8;

@@ -12,6 +12,7 @@ import io.holdfast.server.embedded.TlsCertificate;
 import io.holdfast.server.testing.FreePort;
 import io.holdfast.server.testing.RealRedis;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -19,6 +20,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** The messages when a client cannot connect: the reason, and what to do. */
 @DisplayName("[real] connect")
+@Tag("ci")
 class ConnectFailuresIT extends ServerFixture {
 
   private final int tlsPort = FreePort.next();

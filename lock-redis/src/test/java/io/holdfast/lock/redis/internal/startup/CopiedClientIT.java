@@ -43,6 +43,7 @@ import reactor.core.publisher.Mono;
 /** The copy of an application's Lettuce client, which locks use if its URI has a host name. */
 @DisplayName("[embedded] Copied Lettuce client")
 @SuppressWarnings("deprecation") // Lettuce 6 has only RedisCredentialsProvider.
+@Tag("ci")
 class CopiedClientIT extends ServerFixture {
 
   private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(3);
@@ -95,13 +96,11 @@ class CopiedClientIT extends ServerFixture {
   }
 
   @Test
-  @Tag("ci")
   void connect_whenTheFirstLookupIsSlow_waitsForIt() throws Exception {
     assertConnectsAfterADelayOf(nameServer);
   }
 
   @Test
-  @Tag("ci")
   void connect_whenTheFirstTokenIsSlow_waitsForIt() throws Exception {
     nameServer.complete(null);
     RawRedis.at(server.port()).createUser("app", "pw");

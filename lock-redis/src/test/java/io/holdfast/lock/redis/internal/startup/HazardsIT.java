@@ -16,11 +16,13 @@ import io.holdfast.lock.spi.BackendException;
 import io.holdfast.server.testing.RealRedisCluster;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIf;
 
 /** Server configurations that endanger locks, and how a client reacts. */
+@Tag("ci")
 class HazardsIT {
 
   @Nested

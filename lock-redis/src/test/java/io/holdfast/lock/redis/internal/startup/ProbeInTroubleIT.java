@@ -30,6 +30,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** A client that starts while its server is in trouble, which passes afterwards. */
 @DisplayName("[embedded] probe in trouble")
+@Tag("ci")
 class ProbeInTroubleIT extends ServerFixture {
 
   enum Trouble {
@@ -87,7 +88,6 @@ class ProbeInTroubleIT extends ServerFixture {
 
   @ParameterizedTest
   @MethodSource("cases")
-  @Tag("ci")
   void eagerAndLazyClient_getTheProfileOfTheHealthyServer(Service service, Trouble trouble) {
     StandIn redis = closed(service.start(this::start));
     Runnable end = begin(trouble, redis);

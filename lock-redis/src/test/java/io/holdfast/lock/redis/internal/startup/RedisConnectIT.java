@@ -25,6 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
 
 /** Opening and closing a client: clear error messages, and no remaining threads. */
+@Tag("ci")
 class RedisConnectIT {
 
   @Nested

@@ -20,10 +20,12 @@ import io.holdfast.lock.spi.LockKind.Family;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Real servers on which scripts cannot run TIME or PUBLISH. */
 @DisplayName("[real] server check")
+@Tag("ci")
 class ServerCheckIT extends ServerFixture {
 
   @Override

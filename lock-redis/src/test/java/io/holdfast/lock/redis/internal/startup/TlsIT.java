@@ -24,6 +24,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 
 /** TLS with a certificate that is generated for the test. */
 @ExtendWith(RedisWarmUp.class)
+@Tag("ci")
 class TlsIT {
 
   /** The tests for both kinds of server. */
@@ -121,7 +122,6 @@ class TlsIT {
     }
 
     @Test
-    @Tag("ci")
     void connect_toPortWithoutTls_reportsTls() {
       TlsCertificate certificate = serverFor("127.0.0.1");
       int plainPort = server.port();

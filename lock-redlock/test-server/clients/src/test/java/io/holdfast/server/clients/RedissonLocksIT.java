@@ -10,6 +10,7 @@ import java.util.concurrent.Future;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -29,6 +30,7 @@ import org.redisson.client.codec.StringCodec;
 @EnabledIf("io.holdfast.server.testing.RealRedis#isAvailable")
 @SuppressWarnings("LockNotBeforeTry") // The servers are closed after a failure.
 @ExtendWith(BusyMachine.class)
+@Tag("ci")
 class RedissonLocksIT {
 
   private static BothServers<RedissonClients> servers;

@@ -26,6 +26,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** TLS connections, as clients see them. */
 @EnabledIf("io.holdfast.server.testing.RealRedis#isAvailable")
+@Tag("ci")
 class TlsIT {
 
   private static final TlsCertificate CERTIFICATE = TlsCertificate.selfSigned();

@@ -4,12 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.lock.spring.test.AutoConfigureInMemoryLocks;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.test.context.SpringBootTest;
 
 @SpringBootTest(properties = "holdfast.lock.mistakes=fail")
 @AutoConfigureInMemoryLocks
+@Tag("ci")
 class BankTest {
 
   @Autowired Bank bank;

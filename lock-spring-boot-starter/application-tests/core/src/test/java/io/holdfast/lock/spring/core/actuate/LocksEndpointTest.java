@@ -53,6 +53,7 @@ import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.util.ClassUtils;
 
 /** The actuator endpoint over HTTP. */
+@Tag("ci")
 class LocksEndpointTest extends LockFixture {
 
   /** Auto-configurations that this test replaces, or that need Spring Security for the web. */

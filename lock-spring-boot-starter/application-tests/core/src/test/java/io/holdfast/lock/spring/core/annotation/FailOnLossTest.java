@@ -12,11 +12,13 @@ import io.holdfast.lock.spring.core.LockFixture;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /** A known loss fails the call. The tests with databases are in the module of fencing. */
+@Tag("ci")
 class FailOnLossTest extends LockFixture {
 
   static class Work {

@@ -9,6 +9,7 @@ import io.holdfast.lock.spring.core.LockFixture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import reactor.core.publisher.Mono;
 
@@ -16,6 +17,7 @@ import reactor.core.publisher.Mono;
  * A job with a minimum time that fails and is repeated, for example by {@code @Retryable}, which is
  * outside the lock.
  */
+@Tag("ci")
 class FailedJobTest extends LockFixture {
 
   /** Fails twice, and then succeeds. */

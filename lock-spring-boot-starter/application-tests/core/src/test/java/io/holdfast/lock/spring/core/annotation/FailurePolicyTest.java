@@ -24,12 +24,14 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /** The result of calls that do not get their lock. */
+@Tag("ci")
 class FailurePolicyTest extends LockFixture {
 
   /** A method for each policy. */

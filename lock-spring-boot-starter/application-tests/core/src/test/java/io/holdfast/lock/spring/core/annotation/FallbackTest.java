@@ -11,6 +11,7 @@ import io.holdfast.lock.spring.OnFailure;
 import io.holdfast.lock.spring.core.LockFixture;
 import io.holdfast.lock.spring.core.transaction.TransactionTest;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.slf4j.LoggerFactory;
@@ -21,6 +22,7 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
 
 /** What runs instead of a method that did not get its lock. */
 @ExtendWith(OutputCaptureExtension.class)
+@Tag("ci")
 class FallbackTest extends LockFixture {
 
   /** Has a fallback with a transaction. */

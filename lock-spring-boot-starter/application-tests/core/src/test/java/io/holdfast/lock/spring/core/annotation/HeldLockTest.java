@@ -12,11 +12,13 @@ import io.holdfast.lock.spring.core.LockFixture;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.event.EventListener;
 
 /** What code within a locked method can learn about the locks of its call. */
+@Tag("ci")
 class HeldLockTest extends LockFixture {
 
   /** Runs code under a lock. */

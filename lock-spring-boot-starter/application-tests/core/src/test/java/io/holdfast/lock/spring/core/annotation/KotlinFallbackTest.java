@@ -18,12 +18,14 @@ import java.util.function.Consumer;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Fallbacks whose names or parameters the Kotlin compiler changes. Their lock is always busy. */
+@Tag("ci")
 class KotlinFallbackTest extends LockFixture {
 
   private static Lease busy;

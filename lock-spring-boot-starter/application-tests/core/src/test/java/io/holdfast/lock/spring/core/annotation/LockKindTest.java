@@ -14,9 +14,11 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Methods that use other locks than a single mutex. */
+@Tag("ci")
 class LockKindTest extends LockFixture {
 
   /** Holds its lock until the given stage completes. */

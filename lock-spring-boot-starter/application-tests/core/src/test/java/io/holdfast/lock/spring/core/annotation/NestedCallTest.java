@@ -23,6 +23,7 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /** Locked calls within locked calls: they share held locks, and never deadlock with themselves. */
+@Tag("ci")
 class NestedCallTest extends LockFixture {
 
   /** Calls other beans while it holds locks. */
@@ -193,7 +194,6 @@ class NestedCallTest extends LockFixture {
   }
 
   @Test
-  @Tag("ci")
   void callInAnotherApplication_doesNotShareTheLock() {
     nesting()
         .run(

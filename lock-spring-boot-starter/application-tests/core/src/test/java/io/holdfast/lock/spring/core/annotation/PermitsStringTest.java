@@ -9,12 +9,14 @@ import io.holdfast.lock.spring.core.LockFixture;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The size of a semaphore from a property. */
+@Tag("ci")
 class PermitsStringTest extends LockFixture {
 
   static class Geocoder {

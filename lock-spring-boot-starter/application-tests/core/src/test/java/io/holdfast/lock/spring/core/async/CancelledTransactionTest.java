@@ -1,9 +1,11 @@
 package io.holdfast.lock.spring.core.async;
 
+import org.junit.jupiter.api.Tag;
 import org.springframework.transaction.ReactiveTransactionManager;
 import reactor.core.publisher.Mono;
 
 /** Runs the contract without a database, so that it runs with each version of Spring. */
+@Tag("ci")
 class CancelledTransactionTest extends CancelledTransactionContract {
 
   private final MemoryTransactions database =

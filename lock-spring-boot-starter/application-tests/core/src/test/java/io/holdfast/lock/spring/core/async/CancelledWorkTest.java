@@ -29,6 +29,7 @@ import reactor.core.publisher.Mono;
 
 /** Work that goes on after the cancellation of its call keeps the lock. */
 @ExtendWith(OutputCaptureExtension.class)
+@Tag("ci")
 class CancelledWorkTest extends LockFixture {
 
   private static final String LOCK = "account:1";
@@ -221,7 +222,6 @@ class CancelledWorkTest extends LockFixture {
   }
 
   /** Takes 30 seconds. */
-  @Tag("ci")
   @Test
   void commitThatNeverEnds_losesTheLockWithAWarning(CapturedOutput log) {
     MemoryTransactions database = new MemoryTransactions(Mono.empty(), pause().then());

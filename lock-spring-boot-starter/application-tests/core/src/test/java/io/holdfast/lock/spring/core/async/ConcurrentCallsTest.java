@@ -1,6 +1,7 @@
 package io.holdfast.lock.spring.core.async;
 
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.reactive.AbstractReactiveTransactionManager;
 import org.springframework.transaction.reactive.TransactionSynchronizationManager;
@@ -8,6 +9,7 @@ import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Schedulers;
 
 /** Runs the contract without a database, so that it runs with each version of Spring. */
+@Tag("ci")
 class ConcurrentCallsTest extends ConcurrentCallsContract {
 
   /** Ends on one thread, which executes the statements in their order, as a connection does. */

@@ -14,9 +14,11 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Kotlin suspend functions and flows. */
+@Tag("ci")
 class SuspendingFunctionTest extends LockFixture {
 
   private static void call(Consumer<Calls> what) {

@@ -11,6 +11,7 @@ import io.holdfast.lock.spring.core.Bare;
 import io.holdfast.lock.spring.core.LockFixture;
 import io.holdfast.lock.spring.fencing.FencingAutoConfiguration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
@@ -28,6 +29,7 @@ import org.springframework.context.annotation.ImportBeanDefinitionRegistrar;
 import org.springframework.core.type.AnnotationMetadata;
 
 /** Applications that register the auto-configurations, or change their definitions, themselves. */
+@Tag("ci")
 class ManualConfigurationTest extends LockFixture {
 
   private static ApplicationContextRunner withOnlyAnnotations() {

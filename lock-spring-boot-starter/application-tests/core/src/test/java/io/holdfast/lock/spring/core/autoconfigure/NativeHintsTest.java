@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.lock.spring.DistributedLock;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.aot.hint.ExecutableHint;
 import org.springframework.aot.hint.RuntimeHints;
@@ -11,6 +12,7 @@ import org.springframework.aot.hint.TypeHint;
 import org.springframework.aot.hint.annotation.ReflectiveRuntimeHintsRegistrar;
 
 /** What locked methods register for native images. */
+@Tag("ci")
 class NativeHintsTest {
 
   record Line(String sku) {}

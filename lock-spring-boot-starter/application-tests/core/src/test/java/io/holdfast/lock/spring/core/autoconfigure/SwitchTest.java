@@ -10,6 +10,7 @@ import io.holdfast.lock.spring.core.Bare;
 import io.holdfast.lock.spring.core.LockFixture;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicReference;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -27,6 +28,7 @@ import org.springframework.core.env.MapPropertySource;
 
 /** The boolean properties that decide which beans exist. */
 @ExtendWith(OutputCaptureExtension.class)
+@Tag("ci")
 class SwitchTest extends LockFixture {
 
   /** Unlike {@code withPropertyValues}, keeps blanks and types. */

@@ -6,6 +6,7 @@ import io.holdfast.lock.spring.autoconfigure.LockAutoConfiguration;
 import io.holdfast.lock.spring.core.LockFixture;
 import java.util.List;
 import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -22,6 +23,7 @@ import org.springframework.util.ClassUtils;
  * application. Most of Spring Boot's auto-configurations are left out, because some of them create
  * factory beans early, which would hide that the starter does.
  */
+@Tag("ci")
 class UnchangedBeansTest extends LockFixture {
 
   private static ApplicationContextRunner varied() {

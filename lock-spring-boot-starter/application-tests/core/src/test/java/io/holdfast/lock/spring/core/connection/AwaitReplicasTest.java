@@ -7,10 +7,12 @@ import io.holdfast.lock.Lease;
 import io.holdfast.lock.LockClient;
 import io.holdfast.lock.spring.core.LockFixture;
 import io.holdfast.server.embedded.Topology;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 
 /** The properties that make grants wait for replicas. */
+@Tag("ci")
 class AwaitReplicasTest extends LockFixture {
 
   private static final String REPLICAS = "holdfast.lock.redis.await-replicas.replicas=";

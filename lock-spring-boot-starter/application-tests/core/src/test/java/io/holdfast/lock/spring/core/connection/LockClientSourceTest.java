@@ -20,6 +20,7 @@ import java.lang.reflect.Proxy;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Lock;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -36,6 +37,7 @@ import org.springframework.data.redis.connection.lettuce.LettuceConnectionFactor
 
 /** Which Redis the application's lock client uses. */
 @SuppressWarnings("deprecation") // Lettuce 6 has only RedisCredentialsProvider.
+@Tag("ci")
 class LockClientSourceTest extends LockFixture {
 
   private static void assertHoldsOnServer(LockClient client, String name) throws Exception {

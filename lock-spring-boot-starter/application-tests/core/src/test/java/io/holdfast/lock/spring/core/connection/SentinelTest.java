@@ -10,6 +10,7 @@ import io.holdfast.server.embedded.InMemorySentinel;
 import io.holdfast.server.testing.RespClient;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -21,6 +22,7 @@ import org.springframework.data.redis.connection.RedisStaticMasterReplicaConfigu
 import org.springframework.data.redis.connection.lettuce.LettuceConnectionFactory;
 
 /** An application that finds its Redis through Sentinels. */
+@Tag("ci")
 class SentinelTest extends LockFixture {
 
   private static InMemorySentinel sentinel;

@@ -9,6 +9,7 @@ import io.holdfast.lock.spring.core.LockFixture;
 import io.holdfast.server.embedded.InMemoryRedis;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.annotation.Bean;
@@ -16,6 +17,7 @@ import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Primary;
 
 /** An application with two lock clients. */
+@Tag("ci")
 class SeveralClientsTest extends LockFixture {
 
   private static InMemoryRedis other;

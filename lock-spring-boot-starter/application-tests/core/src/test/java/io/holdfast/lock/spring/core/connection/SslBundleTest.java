@@ -27,6 +27,7 @@ import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.ApplicationContext;
 
 /** Locks over TLS, with self-signed certificates on both sides. */
+@Tag("ci")
 class SslBundleTest extends LockFixture {
 
   private static final String BUNDLE = "holdfast.lock.redis.ssl.bundle=locks";

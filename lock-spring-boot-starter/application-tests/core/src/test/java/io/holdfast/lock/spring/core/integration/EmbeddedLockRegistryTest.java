@@ -4,8 +4,10 @@ import io.holdfast.server.embedded.InMemoryRedis;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 
 @DisplayName("LockRegistry [embedded]")
+@Tag("ci")
 class EmbeddedLockRegistryTest extends LockRegistryContract {
 
   private static InMemoryRedis redis;

@@ -10,6 +10,7 @@ import io.holdfast.lock.spring.integration.IntegrationLockAutoConfiguration;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.Lock;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.FilteredClassLoader;
@@ -27,6 +28,7 @@ import org.springframework.integration.support.locks.LockRegistry;
  * in its place.
  */
 @SuppressWarnings("rawtypes") // LockRegistry is generic only in Spring Integration 7.
+@Tag("ci")
 class LockRegistryServiceTest extends LockFixture {
 
   @Configuration(proxyBeanMethods = false)

@@ -15,9 +15,11 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Keys that are made of the method and all its arguments, and their digest. */
+@Tag("ci")
 class CallKeyTest extends LockFixture {
 
   static class Article {}

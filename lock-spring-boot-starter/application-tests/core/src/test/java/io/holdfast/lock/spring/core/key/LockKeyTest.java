@@ -14,11 +14,13 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Two calls for the same thing have the same lock, or are rejected. */
+@Tag("ci")
 class LockKeyTest extends LockFixture {
 
   /** An entity without a {@code toString()}. */

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -22,6 +23,7 @@ import org.springframework.boot.test.system.OutputCaptureExtension;
 
 /** A boxed value class or a byte array in a key causes a warning, and keeps its lock names. */
 @ExtendWith(OutputCaptureExtension.class)
+@Tag("ci")
 class SuspectKeyTest extends LockFixture {
 
   private static final String WARNING = "of the lock key of";

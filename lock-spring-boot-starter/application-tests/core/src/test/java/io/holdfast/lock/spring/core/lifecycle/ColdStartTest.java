@@ -6,6 +6,7 @@ import io.holdfast.lock.spring.core.Bare;
 import io.holdfast.server.testing.RealRedis;
 import java.nio.file.Path;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.io.TempDir;
@@ -16,6 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @DisplayName("A cold start [real]")
 @EnabledIf("io.holdfast.server.testing.RealRedis#isAvailable")
+@Tag("ci")
 class ColdStartTest {
 
   /** Prints the result of one locked method. */

@@ -9,6 +9,7 @@ import io.holdfast.lock.spring.DistributedLock;
 import io.holdfast.lock.spring.core.Bare;
 import io.holdfast.lock.spring.core.LockFixture;
 import io.holdfast.server.testing.FreePort;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.LazyInitializationBeanFactoryPostProcessor;
 import org.springframework.boot.SpringApplication;
@@ -18,6 +19,7 @@ import org.springframework.data.redis.connection.RedisStandaloneConfiguration;
 import org.springframework.data.redis.connection.lettuce.LettuceConnectionFactory;
 
 /** An application with {@code spring.main.lazy-initialization=true}. */
+@Tag("ci")
 class LazyInitializationTest extends LockFixture {
 
   /** Its key is misspelt. */

@@ -17,6 +17,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
@@ -27,6 +28,7 @@ import org.springframework.context.SmartLifecycle;
 
 /** Locks at the start and stop of their application. */
 @ExtendWith(OutputCaptureExtension.class)
+@Tag("ci")
 class LifecycleTest extends LockFixture {
 
   /** Not the common pool: it may have a single thread from Java 25 on, and these tasks block. */

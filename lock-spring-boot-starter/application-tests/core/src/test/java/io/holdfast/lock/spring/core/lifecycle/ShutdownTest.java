@@ -50,6 +50,7 @@ import reactor.core.publisher.Mono;
  * wait for five minutes.
  */
 @Timeout(240) // Less than the calls wait for their locks.
+@Tag("ci")
 class ShutdownTest extends LockFixture {
 
   private final ExecutorService threads = Executors.newCachedThreadPool();
@@ -441,7 +442,6 @@ class ShutdownTest extends LockFixture {
   }
 
   @Test
-  @Tag("ci")
   void lockedMethodThatEndsTheJvm_isNotAwaited(@TempDir Path folder) throws Exception {
     String output =
         ApplicationProcess.run(

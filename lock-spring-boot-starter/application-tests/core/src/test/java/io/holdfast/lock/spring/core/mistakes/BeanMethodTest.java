@@ -11,6 +11,7 @@ import java.time.Instant;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -28,6 +29,7 @@ import org.springframework.core.OverridingClassLoader;
 
 /** A locked {@code @Bean} method holds its lock only while it creates the bean. */
 @ExtendWith(OutputCaptureExtension.class)
+@Tag("ci")
 class BeanMethodTest extends LockFixture {
 
   private static final String WARNING = " is a @Bean method, so it holds its lock only while";

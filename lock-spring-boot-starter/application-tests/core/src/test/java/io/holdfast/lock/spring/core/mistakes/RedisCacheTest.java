@@ -9,6 +9,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -35,6 +36,7 @@ import org.springframework.util.StringUtils;
  * No connection factory of these tests is started, so a check that used a cache would fail.
  */
 @ExtendWith(OutputCaptureExtension.class)
+@Tag("ci")
 class RedisCacheTest extends LockFixture {
 
   private static final String WARNING = "sends puts and evictions in the background";

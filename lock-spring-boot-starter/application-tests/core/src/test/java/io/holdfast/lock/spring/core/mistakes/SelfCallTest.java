@@ -10,6 +10,7 @@ import io.holdfast.lock.spring.internal.mistakes.Mistakes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.aop.framework.AopContext;
 import org.springframework.beans.factory.annotation.Autowired;
@@ -19,6 +20,7 @@ import org.springframework.context.annotation.Lazy;
 import org.springframework.util.StringUtils;
 
 /** Which calls of a bean's own locked methods are reported at startup. */
+@Tag("ci")
 class SelfCallTest extends LockFixture {
 
   static class Shipping {

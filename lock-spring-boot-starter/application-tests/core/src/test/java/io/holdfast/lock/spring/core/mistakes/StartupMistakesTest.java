@@ -6,6 +6,7 @@ import io.holdfast.lock.spring.DistributedLock;
 import io.holdfast.lock.spring.LockKind;
 import io.holdfast.lock.spring.core.LockFixture;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -20,6 +21,7 @@ import org.springframework.transaction.annotation.Transactional;
  * Annotations that disagree, properties without effect, and what the policy does about findings.
  */
 @ExtendWith(OutputCaptureExtension.class)
+@Tag("ci")
 class StartupMistakesTest extends LockFixture {
 
   static class Kinds {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.holdfast.lock.spring.DistributedLock;
 import io.holdfast.lock.spring.core.LockFixture;
 import jakarta.annotation.PreDestroy;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.springframework.beans.factory.DisposableBean;
@@ -16,6 +17,7 @@ import org.springframework.context.annotation.Configuration;
 
 /** Locked methods that Spring calls on the bean itself, without its proxy. */
 @ExtendWith(OutputCaptureExtension.class)
+@Tag("ci")
 class LifecycleCallbackTest extends LockFixture {
 
   /** Has a method for each way to declare a callback. */

@@ -5,11 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.holdfast.lock.spring.DistributedLock;
 import io.holdfast.lock.spring.core.LockFixture;
 import java.lang.reflect.Proxy;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.FactoryBean;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 
 /** Locked methods of interfaces: of Spring Data repositories, HTTP clients, lambdas and proxies. */
+@Tag("ci")
 class LockedInterfaceTest extends LockFixture {
 
   /** Something that every repository has. */

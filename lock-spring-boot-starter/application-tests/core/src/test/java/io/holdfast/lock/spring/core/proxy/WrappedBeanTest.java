@@ -8,6 +8,7 @@ import io.holdfast.lock.spring.core.LockFixture;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.beans.factory.config.BeanPostProcessor;
@@ -17,6 +18,7 @@ import org.springframework.context.annotation.Configuration;
 import org.springframework.core.PriorityOrdered;
 
 /** Beans that the application's own post-processors wrap, and beans from outside the container. */
+@Tag("ci")
 class WrappedBeanTest extends LockFixture {
 
   /** The type by which the bean is injected. */
