@@ -208,6 +208,7 @@ public final class MemoryBackend implements LockBackend, SynchronizerBackend {
   private final boolean reportsChanges;
   private volatile boolean notifies = true;
   private volatile boolean isClosed;
+  private volatile @Nullable LeaseKey lastForgotten;
   private volatile Duration requestTimeout = Duration.ofMillis(200);
 
   /** Creates a connection to the store that does not report changes by other clients. */
@@ -254,6 +255,16 @@ public final class MemoryBackend implements LockBackend, SynchronizerBackend {
   @Override
   public String description() {
     return "memory";
+  }
+
+  @Override
+  public void forget(LeaseKey key) {
+    lastForgotten = key;
+  }
+
+  /** Returns the last grant or request that has ended without a release. */
+  public @Nullable LeaseKey lastForgotten() {
+    return lastForgotten;
   }
 
   @Override

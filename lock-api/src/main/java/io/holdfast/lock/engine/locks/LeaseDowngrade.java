@@ -71,6 +71,7 @@ final class LeaseDowngrade {
     if (reply instanceof AcquireReply.Granted grant) {
       LeaseHandle lease = locks.lease(readKey, options, ownerThread, grant);
       if (writeLease.endDowngraded()) {
+        engine.backend.forget(writeLease.managedLease().grant().key());
         return new Outcome.Granted(lease);
       }
       // The write lease ended in the meantime, and its holder has been notified.
