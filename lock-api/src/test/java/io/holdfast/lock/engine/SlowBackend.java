@@ -18,17 +18,20 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
 
 /**
- * A healthy server in virtual time that replies to one request each millisecond, in order. A
- * request that waits for longer than the request timeout fails.
+ * A healthy server in virtual time that replies to one request at a time, in order. A request that
+ * waits for longer than the request timeout fails.
  */
 public final class SlowBackend implements InvocationHandler {
-
-  private static final long NANOS_PER_REQUEST = 1_000_000;
 
   private final VirtualRuntime runtime;
   private final MemoryBackend memory;
   private final Map<String, Integer> requests = new HashMap<>();
   private long busyUntil;
+
+  public Duration timePerRequest = Duration.ofMillis(1);
+
+  /** Set before a client is created. */
+  public Duration requestTimeout;
 
   /** The locks whose server gets requests and never replies. */
   public Predicate<String> isSilent = name -> false;
@@ -39,6 +42,7 @@ public final class SlowBackend implements InvocationHandler {
   public SlowBackend(VirtualRuntime runtime, MemoryBackend.Store store) {
     this.runtime = runtime;
     this.memory = new MemoryBackend(store);
+    this.requestTimeout = memory.requestTimeout();
   }
 
   public LockBackend backend() {
@@ -56,6 +60,9 @@ public final class SlowBackend implements InvocationHandler {
     if (method.getName().equals("synchronizers")) {
       return Optional.of(proxy);
     }
+    if (method.getName().equals("requestTimeout")) {
+      return requestTimeout;
+    }
     if (method.getReturnType() != CompletionStage.class) {
       return method.invoke(memory, arguments);
     }
@@ -64,9 +71,9 @@ public final class SlowBackend implements InvocationHandler {
       return timeOut();
     }
     CompletionStage<?> result = (CompletionStage<?>) method.invoke(memory, arguments);
-    busyUntil = Math.max(busyUntil, runtime.nanoTime()) + NANOS_PER_REQUEST;
+    busyUntil = Math.max(busyUntil, runtime.nanoTime()) + timePerRequest.toNanos();
     Duration latency = Duration.ofNanos(busyUntil - runtime.nanoTime());
-    if (latency.compareTo(memory.requestTimeout()) > 0) {
+    if (latency.compareTo(requestTimeout) > 0) {
       return timeOut();
     }
     CompletableFuture<Object> reply = new CompletableFuture<>();
@@ -78,7 +85,7 @@ public final class SlowBackend implements InvocationHandler {
     timeouts++;
     CompletableFuture<Object> reply = new CompletableFuture<>();
     runtime.schedule(
-        memory.requestTimeout(),
+        requestTimeout,
         () -> reply.completeExceptionally(BackendException.transientFailure("no reply", null)));
     return reply;
   }

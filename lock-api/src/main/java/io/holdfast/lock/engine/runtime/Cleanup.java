@@ -49,6 +49,8 @@ public final class Cleanup {
 
   private final LockBackend backend;
   private final TimerQueue timers;
+
+  /** Not that of acquisitions, because retries for a silent master would use up their permits. */
   private final RequestLimiter limiter;
 
   /** A limit of their own, so that releases of leases do not wait behind waiters. */
@@ -62,8 +64,8 @@ public final class Cleanup {
   /** The batch that is being collected or sent. A client has one, when it closes. */
   private volatile @Nullable Batch currentBatch;
 
-  Cleanup(LockBackend backend, TimerQueue timers, RequestLimiter limiter) {
-    this.limiter = limiter;
+  Cleanup(LockBackend backend, TimerQueue timers) {
+    this.limiter = new RequestLimiter(timers, backend.requestTimeout());
     this.leaseLimiter = new RequestLimiter(timers, backend.requestTimeout());
     this.backend = backend;
     this.timers = timers;

@@ -12,9 +12,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Limits how many requests of waiters are in flight: acquisitions, polls and withdrawals. Further
- * ones wait here, and not on the connection, where they would use up their timeout and delay
- * everything behind them. Blocking calls and releases of leases have instances of their own, and
+ * Limits how many requests of waiters are in flight: acquisitions and polls. Further ones wait
+ * here, and not on the connection, where they would use up their timeout and delay everything
+ * behind them. Blocking calls, withdrawals and releases of leases have instances of their own, and
  * the watchdog paces the renewals.
  *
  * <p>While there is a backlog, the limit is half the number of replies in the last quarter of the
@@ -28,8 +28,9 @@ import org.jspecify.annotations.Nullable;
  * in rounds of {@value #ROUND} requests, and each is followed by a pause of the same length.
  * Otherwise every unrelated request, also of other clients, would be behind a full limit of them.
  *
- * <p>If there is a backlog and no reply for a quarter of the request timeout, the requests in
- * flight no longer count. Otherwise one silent master of a cluster would hold all permits.
+ * <p>If there is a backlog, and replies are so rare that even the lowest limit of requests would
+ * time out, the requests in flight no longer count. Otherwise one silent master of a cluster would
+ * hold nearly all permits.
  */
 public final class RequestLimiter {
 
@@ -183,7 +184,7 @@ public final class RequestLimiter {
     limit = Math.max(MIN_LIMIT, Math.min(MAX_LIMIT, replies / 2));
     int silent = replies > 0 ? 0 : periodsWithoutReply + 1;
     periodsWithoutReply = silent;
-    if (silent > 0) {
+    if (replies < MIN_LIMIT / PERIODS_PER_TIMEOUT) {
       permits = new Permit();
     }
     sendBacklog();

@@ -36,6 +36,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** A burst of calls that need ten times more requests than the server answers in their timeout. */
@@ -302,6 +303,42 @@ class OverloadTest {
     runtime.advance(Duration.ofMillis(110));
 
     assertThat(runtime.granted(free).isHeld()).isTrue();
+  }
+
+  /** Each failed call leaves a release, which is retried for a lease time. */
+  @ParameterizedTest
+  @CsvSource({"0, 2", "10, 2", "10, 20"})
+  @Tag("ci")
+  void silentMaster_withTwentyCallsASecond_hardlyDelaysTheCallsOfOthers(
+      int waitSeconds, int otherCallsPerSecond) {
+    server.requestTimeout = Duration.ofSeconds(1);
+    server.isSilent = name -> name.startsWith("job");
+    LockOptions options = LockOptions.builder().waitTime(Duration.ofSeconds(waitSeconds)).build();
+    LockClient locks = DefaultLockClient.create(server.backend(), options, runtime);
+    List<CompletableFuture<Lease>> others = new ArrayList<>();
+
+    for (int i = 0; i < 800; i++) {
+      locks.lock("job:" + i).acquireAsync();
+      if (i % (20 / otherCallsPerSecond) == 0) {
+        CompletableFuture<Lease> call =
+            locks.lock("free:" + i).acquireAsync().toCompletableFuture();
+        runtime.schedule(Duration.ofSeconds(2), () -> call.cancel(false));
+        others.add(call);
+      }
+      runtime.advance(Duration.ofMillis(50));
+    }
+
+    assertThat(others).noneMatch(CompletableFuture::isCompletedExceptionally);
+  }
+
+  @Test
+  void verySlowServer_isNotTakenForASilentMaster() {
+    server.timePerRequest = server.requestTimeout.dividedBy(100);
+    burst(i -> client.lock("job:" + i).acquireAsync());
+
+    runtime.advance(Duration.ofSeconds(2));
+
+    assertThat(server.timeouts).isZero();
   }
 
   /**
