@@ -1,8 +1,8 @@
 /**
  * Tests of the public types, and of the client as a whole. The tests of an internal package are in
  * that package. Those that span several are sorted by subject: {@code contract}, {@code blocking},
- * {@code compatibility}, {@code simulation} and {@code states}. Shared fixtures are in {@code
- * testing}.
+ * {@code compatibility}, {@code lua}, {@code simulation} and {@code states}. Shared fixtures are in
+ * {@code testing}.
  */
 @NullMarked
 package io.holdfast.lock.redis;
