@@ -243,6 +243,15 @@ class NodeCommandsTest {
   }
 
   @Test
+  void withdrawal_ofSeveralLocks_servesTheWaitersOfEach() {
+    holdWithWaiters(b);
+
+    send(commands(a).withdrawal(List.of(key("other", "c", 0), a), ALL_ATTEMPTS, Duration.ZERO));
+
+    assertLock("b.0@", 100);
+  }
+
+  @Test
   void withdrawal_ofALockThatCannotBeRead_fails() {
     vote(a, 1);
     redis.forbid("get");

@@ -32,6 +32,14 @@ class LeaderTermTest extends ScriptFixture {
   }
 
   @Test
+  void leader_hasTheWholeNameOfItsOwner() {
+    String end = Long.toString(redis.clockMicros() + 1_000);
+    redis.command("ZADD", lock, end, "1 token@user@host", "1", "#", "-7", "!");
+
+    assertThat(observe(d, 0)).contains(new Leader("user@host", 7));
+  }
+
+  @Test
   void repeatedRequest_keepsTheTerm() {
     long term = hold(a);
     advance(1);
@@ -89,11 +97,12 @@ class LeaderTermTest extends ScriptFixture {
     observe(d, 9_000);
     observe(d, 1_000);
     advance(8_999);
+    observe(b, 5_000);
     observe(c, 5_000);
 
     hold(a);
 
-    assertThat(redis.takeMessages()).hasSize(2).contains(news);
+    assertThat(redis.takeMessages()).hasSize(3).contains(news);
   }
 
   @Test

@@ -161,6 +161,15 @@ class LeaseRenewalTest extends ScriptFixture {
   }
 
   @Test
+  void batch_forNoTime_withALostLock_leavesTheOtherLeases() {
+    List<Request> leases = holdLocks(3);
+    redis.command("DEL", keyOf(leases.get(0)));
+
+    assertThat(renewAll(leases, 0, ALWAYS)).containsExactly(GONE, RENEWED, RENEWED);
+    assertThat(leases.subList(1, 3)).map(this::remaining).containsOnly(LEASE);
+  }
+
+  @Test
   void batch_withAKeyOfAnotherTypeAndAMissingKey_renewsTheRest() {
     List<Request> leases = holdLocks(3);
     redis.command("DEL", keyOf(leases.get(0)), keyOf(leases.get(2)));

@@ -1,6 +1,7 @@
 package io.holdfast.lock.redis.lua;
 
 import static io.holdfast.lock.redis.lua.Request.LEASE;
+import static io.holdfast.lock.redis.lua.Request.NAME;
 import static io.holdfast.lock.spi.Renewal.Shortening.NEVER;
 import static io.holdfast.lock.spi.RenewalReply.GONE;
 import static io.holdfast.lock.spi.RenewalReply.NOT_OWNER;
@@ -115,6 +116,18 @@ class MutexTest extends ScriptFixture {
     redis.command("SET", lock, b.token() + ".0@");
 
     assertThat(renew(renewal(a, LEASE, NEVER))).containsExactly(GONE);
+  }
+
+  @Test
+  void lock_thatIsLostBetweenRenewalAndTracking_isReported() {
+    hold(a2.on("other"));
+    hold(a);
+    beforeTracking = () -> redis.command("DEL", lock);
+
+    renew(renewal(a2.on("other"), LEASE, NEVER), renewal(a, LEASE, NEVER));
+
+    assertThat(listener.changedLocks).containsExactly(NAME);
+    assertThat(storedKeys()).containsOnly(keyOf(a2.on("other")), COUNTER);
   }
 
   private List<ReleaseReply> releaseAll(Request... requests) {

@@ -13,6 +13,7 @@ import io.holdfast.lock.redis.internal.script.MasterConnections;
 import io.holdfast.lock.redis.testing.ManualClockServer.Message;
 import io.holdfast.lock.spi.AcquireReply;
 import io.holdfast.lock.spi.AcquireReply.Taken;
+import io.holdfast.lock.spi.BackendException;
 import io.holdfast.lock.spi.ReleaseReply;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -242,6 +243,14 @@ class OwnershipTest extends ScriptFixture {
     redis.command("RPUSH", lock, "data");
 
     assertThat(result(client(b).isLocked(a.kind(), NAME))).isTrue();
+  }
+
+  @Test
+  void isLocked_forALockThatCannotBeRead_fails() {
+    List.of("get", "zrangebyscore").forEach(redis::forbid);
+
+    assertThatThrownBy(() -> result(client(b).isLocked(a.kind(), NAME)))
+        .hasCauseInstanceOf(BackendException.class);
   }
 
   // ---- the check before WAIT

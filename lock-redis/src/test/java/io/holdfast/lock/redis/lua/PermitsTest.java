@@ -7,6 +7,7 @@ import static io.holdfast.lock.spi.Renewal.Shortening.NEVER;
 import static io.holdfast.lock.spi.RenewalReply.GONE;
 import static io.holdfast.lock.spi.RenewalReply.NOT_OWNER;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.holdfast.lock.redis.testing.ManualClockServer.Message;
 import io.holdfast.lock.spi.AcquireReply.Taken;
@@ -239,6 +240,14 @@ class PermitsTest extends ScriptFixture {
 
     assertThat(renew(renewal(a, LEASE, NEVER))).containsAnyOf(NOT_OWNER, GONE);
     assertThat(held()).isOne();
+  }
+
+  @Test
+  void permit_isNotVerifiedByAReplica() {
+    hold(a);
+    redis.command("REPLICAOF", "other", "6379");
+
+    assertThatThrownBy(() -> renew(renewal(a, 0, ALWAYS))).hasMessageContaining("READONLY");
   }
 
   @Test

@@ -75,7 +75,7 @@ class RestrictedServerTest extends ScriptFixture {
   @Test
   void handover_isFoundByPollingTheQueue() {
     hold(a);
-    enqueue(b, c, Request.of("b2", b.kind()));
+    enqueue(Request.of("b2", b.kind()), c, b.waitingSince(ago(100)));
     advance(1_000);
     assertThat(listener.retries).isZero();
 
@@ -84,5 +84,17 @@ class RestrictedServerTest extends ScriptFixture {
 
     assertThat(holders()).containsExactly("b");
     assertThat(listener.retries).isOne();
+  }
+
+  @Test
+  void handover_isPublishedIfOnlyTimeIsMissing() {
+    profile = new ServerProfile(KeyRule.DECLARED, false, true);
+    redis.command("ACL", "SETUSER", "default", "+publish");
+    hold(a);
+    enqueue(b);
+
+    release(a);
+
+    assertThat(redis.takeMessages()).containsExactly(grantTo(b, counter()));
   }
 }

@@ -102,6 +102,13 @@ class RetentionTest extends ScriptFixture {
     assertThat(holders()).containsExactly("a");
   }
 
+  @Test
+  void isLocked_waitsForTheClientThatMayOnlyRetainTheLock() {
+    hold(retained);
+
+    assertThat(client(b).isLocked(LockKind.MUTEX, NAME)).isNotDone();
+  }
+
   // ---- requests that do not wait
 
   @Test
@@ -170,6 +177,16 @@ class RetentionTest extends ScriptFixture {
     assertThat(remaining(a)).isEqualTo(LEASE - 2);
     assertThat(waiters()).containsExactly("c");
     assertThat(redis.takeMessages()).containsExactly(refusalTo(b));
+  }
+
+  @Test
+  void endRetention_tracksTheLockAgain() {
+    hold(retained);
+    beforeTracking = () -> redis.command("DEL", lock);
+
+    endRetention(retained);
+
+    assertThat(listener.changedLocks).containsExactly(NAME);
   }
 
   @Test

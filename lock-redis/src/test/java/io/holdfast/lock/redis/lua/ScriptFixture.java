@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import io.holdfast.lock.ForcedRelease;
-import io.holdfast.lock.engine.runtime.NoOpLeaseListener;
 import io.holdfast.lock.redis.RedisScript;
 import io.holdfast.lock.redis.internal.protocol.RedisBackend;
 import io.holdfast.lock.redis.internal.script.ClockStepDetector;
@@ -19,6 +18,7 @@ import io.holdfast.lock.spi.AcquireReply;
 import io.holdfast.lock.spi.AcquireReply.Granted;
 import io.holdfast.lock.spi.AcquireReply.Taken;
 import io.holdfast.lock.spi.GrantListener;
+import io.holdfast.lock.spi.LeaseListener;
 import io.holdfast.lock.spi.LockId;
 import io.holdfast.lock.spi.LockKind;
 import io.holdfast.lock.spi.ReleaseAndAcquire;
@@ -29,6 +29,7 @@ import io.holdfast.lock.spi.RenewalReply;
 import io.holdfast.lock.spi.SynchronizerBackend;
 import io.holdfast.lock.testkit.VirtualRuntime;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -72,8 +73,10 @@ abstract class ScriptFixture {
   ServerProfile profile = ServerProfile.STANDALONE;
 
   Runnable beforeEachScript = () -> {};
+  Runnable beforeTracking = () -> {};
 
   private final Map<String, RedisBackend> clients = new HashMap<>();
+  private final Map<String, Consumer<String>> inboxes = new HashMap<>();
 
   ScriptFixture(LockKind kind) {
     a = Request.of("a", kind);
@@ -100,7 +103,7 @@ abstract class ScriptFixture {
                   Duration.ofMillis(REQUEST_TIMEOUT),
                   () -> {});
           backend.listen();
-          backend.watch(new NoOpLeaseListener());
+          backend.watch(listener);
           return backend;
         });
   }
@@ -236,6 +239,10 @@ abstract class ScriptFixture {
 
   // ---- what is published
 
+  final void deliverMessages() {
+    redis.takeMessages().forEach(message -> inboxes.get(message.channel()).accept(message.text()));
+  }
+
   final Message grantTo(Request waiter, long token) {
     return new Message(waiter.inbox(), token + " " + redis.clockMicros() + " " + waiter.value());
   }
@@ -250,23 +257,42 @@ abstract class ScriptFixture {
     return new Message(waiter.inbox(), "1 " + inAnHour + " " + waiter.value());
   }
 
-  /** Counts how often a backend wants a request to be repeated. */
-  static final class Listener implements GrantListener {
+  /** Records what the backends report to their engines. */
+  static final class Listener implements GrantListener, LeaseListener {
+    final List<Granted> grants = new ArrayList<>();
+    final List<String> changedLocks = new ArrayList<>();
     int retries;
 
     @Override
     public void granted(Granted grant) {
-      throw new AssertionError("The backends receive no messages");
+      grants.add(grant);
     }
 
     @Override
     public void askAgain() {
       retries++;
     }
+
+    @Override
+    public void changed(String lockName) {
+      changedLocks.add(lockName);
+    }
+
+    @Override
+    public void allChanged() {
+      throw new AssertionError("A reply had a wrong server time");
+    }
+
+    @Override
+    @Deprecated
+    public void takenAway(String lockName, String token) {
+      // The backends do not receive the messages of operators.
+    }
   }
 
   /** A client's connections. Each reply is complete when the call returns. */
   final class Connection implements ScriptExecutor, Inbox {
+    private final ClockStepDetector clock = new ClockStepDetector("redis");
     private final String channel;
 
     Connection(String channel) {
@@ -286,6 +312,7 @@ abstract class ScriptFixture {
 
     @Override
     public CompletionStage<Long> track(String... keys) {
+      beforeTracking.run();
       return CompletableFuture.completedStage(
           Stream.of(keys).mapToLong(key -> redis.number("EXISTS", key)).sum());
     }
@@ -298,6 +325,7 @@ abstract class ScriptFixture {
     @Override
     public void listen(ServerProfile any, Consumer<String> onMessage, Runnable onSubscribed) {
       redis.subscribe(channel);
+      inboxes.put(channel, onMessage);
     }
 
     @Override
@@ -327,7 +355,7 @@ abstract class ScriptFixture {
 
     @Override
     public ClockStepDetector clock(int slot) {
-      return new ClockStepDetector(address());
+      return clock;
     }
 
     @Override

@@ -114,6 +114,19 @@ class WaitQueueTest extends ScriptFixture {
   }
 
   @Test
+  void handover_isValidFromNoLaterThanTheRelease() {
+    hold(a);
+    enqueue(b);
+    advance(1_000);
+    release(a);
+    advance(5_000);
+
+    deliverMessages();
+
+    assertThat(listener.grants.get(0).validFromNanos()).isBetween(ago(5_020), ago(5_000));
+  }
+
+  @Test
   void release_skipsAWaiterWhoseWaitTimeHasEnded() {
     hold(a);
     enqueue(b.withWait(5_000), c.withWait(5_000), d);
@@ -208,6 +221,19 @@ class WaitQueueTest extends ScriptFixture {
   }
 
   @Test
+  void holder_thatIsStillQueued_leavesTheQueueWithItsNextRequest() {
+    hold(a);
+    enqueue(b);
+    redis.command("COPY", queue, "copy");
+    release(a);
+    redis.command("RENAME", "copy", queue);
+
+    granted(poll(b));
+
+    assertThat(waiters()).isEmpty();
+  }
+
+  @Test
   void poll_afterItsGrantWasLost_doesNotAcquireAgain() {
     hold(a);
     enqueue(b);
@@ -237,13 +263,13 @@ class WaitQueueTest extends ScriptFixture {
 
   @Test
   void firstWaiter_getsTheLock_andTheOthersMustRetry() {
-    expireWith(b, c, d);
+    expireWith(b, c, d, a2);
 
     granted(poll(b));
 
     assertThat(remaining(b)).isEqualTo(LEASE);
     assertThat(waiters()).isEmpty();
-    assertThat(redis.takeMessages()).containsExactly(retryTo(c), retryTo(d));
+    assertThat(redis.takeMessages()).containsExactly(retryTo(c), retryTo(d), retryTo(a2));
   }
 
   @Test
