@@ -4,20 +4,18 @@ import io.holdfast.lock.LockClient;
 import io.holdfast.lock.redlock.RedLockClient;
 import io.holdfast.lock.spring.internal.connection.BootRedisDetails;
 import io.holdfast.lock.spring.internal.connection.RedissonAddresses;
-import io.holdfast.lock.spring.internal.job.ScheduledDurations;
 import io.holdfast.lock.spring.internal.lifecycle.RefreshingLockProxy;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import org.springframework.aot.hint.ExecutableMode;
 import org.springframework.aot.hint.MemberCategory;
 import org.springframework.aot.hint.RuntimeHints;
 import org.springframework.aot.hint.RuntimeHintsRegistrar;
 import org.springframework.context.SmartLifecycle;
 
 /**
- * Registers what a native image needs for the lock client and for fencing: proxies, resources and
- * reflection.
+ * Registers what a native image needs for the lock client and for fencing: proxies, resources, and
+ * the settings of other Redis clients. {@link LookupHints} registers the other uses of reflection.
  */
 final class LockRuntimeHints implements RuntimeHintsRegistrar {
 
@@ -29,22 +27,7 @@ final class LockRuntimeHints implements RuntimeHintsRegistrar {
     hints.resources().registerPattern("io/holdfast/lock/**/*.lua");
     hints.resources().registerPattern("io/holdfast/lock/fencing/*.sql");
     hints.resources().registerPattern("io/holdfast/lock/fencing/flyway/*/*.sql");
-    // Declared as PlatformTransactionManager, so nothing else registers their property.
-    for (String manager :
-        List.of(
-            "org.springframework.orm.jpa.JpaTransactionManager",
-            "org.springframework.orm.jpa.hibernate.HibernateTransactionManager",
-            "org.springframework.orm.hibernate5.HibernateTransactionManager")) {
-      registerMethod(hints, classLoader, manager, "getDataSource");
-    }
-    registerMethod(
-        hints,
-        classLoader,
-        "org.springframework.data.redis.connection.lettuce.LettuceConnectionFactory",
-        "createClient");
-    List<String> withPublicMethods = new ArrayList<>(ScheduledDurations.TYPES);
-    withPublicMethods.addAll(RedissonAddresses.TYPES);
-    withPublicMethods.add("io.lettuce.core.RedisCredentialsProvider");
+    List<String> withPublicMethods = new ArrayList<>(RedissonAddresses.TYPES);
     for (String details : BootRedisDetails.TYPES) {
       for (String part : List.of("", "$Standalone", "$Sentinel", "$Cluster", "$Node")) {
         withPublicMethods.add(details + part);
@@ -55,13 +38,5 @@ final class LockRuntimeHints implements RuntimeHintsRegistrar {
           .reflection()
           .registerTypeIfPresent(classLoader, type, MemberCategory.INVOKE_PUBLIC_METHODS);
     }
-  }
-
-  private static void registerMethod(
-      RuntimeHints hints, @Nullable ClassLoader classLoader, String type, String method) {
-    hints
-        .reflection()
-        .registerTypeIfPresent(
-            classLoader, type, hint -> hint.withMethod(method, List.of(), ExecutableMode.INVOKE));
   }
 }

@@ -246,7 +246,7 @@ import org.springframework.util.function.SingletonSupplier;
 @ConditionalOnBean(LockClient.class)
 @ConditionalOnSwitch(Switch.ANNOTATIONS)
 @Import(EarlyContext.Registrar.class)
-@ImportRuntimeHints({FencedConnection.Hints.class, MyBatisCaches.Hints.class})
+@ImportRuntimeHints(FencedConnection.Hints.class)
 public class FencingAutoConfiguration {
 
   @Bean

@@ -8,10 +8,6 @@ import java.util.Objects;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
-import org.jspecify.annotations.Nullable;
-import org.springframework.aot.hint.MemberCategory;
-import org.springframework.aot.hint.RuntimeHints;
-import org.springframework.aot.hint.RuntimeHintsRegistrar;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.util.ReflectionUtils;
@@ -23,18 +19,6 @@ import org.springframework.util.ReflectionUtils;
  * <p>Only used if the application has mybatis-spring. Thread-safe.
  */
 final class MyBatisCaches implements Caches {
-
-  /** Native images need to know the types at build time. */
-  static final class Hints implements RuntimeHintsRegistrar {
-    @Override
-    public void registerHints(RuntimeHints hints, @Nullable ClassLoader loader) {
-      for (String type : List.of(FACTORY, SESSION, HOLDER, CONFIGURATION, ENVIRONMENT)) {
-        hints
-            .reflection()
-            .registerTypeIfPresent(loader, type, MemberCategory.INVOKE_PUBLIC_METHODS);
-      }
-    }
-  }
 
   private static final String FACTORY = "org.apache.ibatis.session.SqlSessionFactory";
   private static final String SESSION = "org.apache.ibatis.session.SqlSession";

@@ -36,7 +36,7 @@ import org.springframework.scheduling.TaskScheduler;
 public final class HoldfastLockRegistry implements ExpirableLockRegistry, RenewableLockRegistry {
 
   /** The interface that version 6.5 does not have. */
-  static final String DISTRIBUTED_LOCK =
+  private static final String DISTRIBUTED_LOCK =
       "org.springframework.integration.support.locks.DistributedLock";
 
   private static final boolean HAS_DISTRIBUTED_LOCK = OptionalClasses.isPresent(DISTRIBUTED_LOCK);

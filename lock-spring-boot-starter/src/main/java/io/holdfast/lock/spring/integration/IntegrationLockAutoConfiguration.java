@@ -4,11 +4,8 @@ import io.holdfast.lock.LockClient;
 import io.holdfast.lock.spring.autoconfigure.LockProperties;
 import io.holdfast.lock.spring.internal.settings.ConditionalOnSwitch;
 import io.holdfast.lock.spring.internal.settings.Switch;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.springframework.aot.hint.RuntimeHints;
-import org.springframework.aot.hint.RuntimeHintsRegistrar;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.AutoConfigureOrder;
@@ -17,7 +14,6 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean
 import org.springframework.boot.autoconfigure.condition.ConditionalOnSingleCandidate;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.context.annotation.Bean;
-import org.springframework.context.annotation.ImportRuntimeHints;
 import org.springframework.core.Ordered;
 import org.springframework.core.env.Environment;
 import org.springframework.integration.support.locks.LockRegistry;
@@ -32,7 +28,6 @@ import org.springframework.integration.support.locks.LockRegistry;
 @ConditionalOnSwitch(Switch.INTEGRATION)
 @ConditionalOnClass(LockRegistry.class)
 @ConditionalOnSingleCandidate(LockClient.class)
-@ImportRuntimeHints(IntegrationLockAutoConfiguration.Hints.class)
 public class IntegrationLockAutoConfiguration {
 
   private static final Logger LOG = LoggerFactory.getLogger(IntegrationLockAutoConfiguration.class);
@@ -64,16 +59,5 @@ public class IntegrationLockAutoConfiguration {
     }
     return new HoldfastLockRegistry(
         client, "", properties.options().toBuilder().group("integration").build());
-  }
-
-  /** Lets a native image find out whether it has version 7 of Spring Integration. */
-  static final class Hints implements RuntimeHintsRegistrar {
-
-    @Override
-    public void registerHints(RuntimeHints hints, @Nullable ClassLoader classLoader) {
-      hints
-          .reflection()
-          .registerTypeIfPresent(classLoader, HoldfastLockRegistry.DISTRIBUTED_LOCK, type -> {});
-    }
   }
 }

@@ -15,6 +15,7 @@ class LockRuntimeHintsTest {
 
   LockRuntimeHintsTest() {
     new LockRuntimeHints().registerHints(hints, getClass().getClassLoader());
+    new LookupHints().registerHints(hints, getClass().getClassLoader());
   }
 
   @ParameterizedTest

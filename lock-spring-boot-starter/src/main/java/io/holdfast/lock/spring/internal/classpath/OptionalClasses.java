@@ -10,6 +10,8 @@ import org.springframework.util.ClassUtils;
 /**
  * Finds the classes of optional libraries by name. Uses the starter's class loader, because the
  * starter's code cannot link to a class that only the application's class loader has.
+ *
+ * <p>Pass only constants as names, because the hints for native images are derived from them.
  */
 public final class OptionalClasses {
 

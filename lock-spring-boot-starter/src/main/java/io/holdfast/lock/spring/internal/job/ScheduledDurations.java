@@ -3,7 +3,6 @@ package io.holdfast.lock.spring.internal.job;
 import java.lang.reflect.Method;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
-import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.springframework.scheduling.annotation.Scheduled;
@@ -11,14 +10,11 @@ import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 
 /** Reads the durations of {@code @Scheduled} as the application's version of Spring does. */
-public final class ScheduledDurations {
+final class ScheduledDurations {
 
   private static final String PARSER =
       "org.springframework.format.datetime.standard.DurationFormatterUtils";
   private static final String UNIT = "org.springframework.format.annotation.DurationFormat$Unit";
-
-  /** The types whose public methods are called by reflection. */
-  public static final List<String> TYPES = List.of(PARSER, UNIT);
 
   private ScheduledDurations() {}
 

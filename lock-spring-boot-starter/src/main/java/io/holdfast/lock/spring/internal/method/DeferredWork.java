@@ -3,8 +3,6 @@ package io.holdfast.lock.spring.internal.method;
 import io.holdfast.lock.spring.internal.classpath.OptionalClasses;
 import java.util.Iterator;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionStage;
@@ -38,9 +36,9 @@ public final class DeferredWork {
   /** What contains its elements when it is returned. */
   private static final List<Class<?>> CONTAINERS =
       OptionalClasses.findAll(
-          Optional.class.getName(),
-          Iterable.class.getName(),
-          Map.class.getName(),
+          "java.util.Optional",
+          "java.lang.Iterable",
+          "java.util.Map",
           "org.springframework.http.HttpEntity");
 
   /** What the caller runs or reads. A class of the application may extend others by chance. */

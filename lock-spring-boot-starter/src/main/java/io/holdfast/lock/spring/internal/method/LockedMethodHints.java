@@ -8,6 +8,7 @@ import org.springframework.aot.hint.ExecutableMode;
 import org.springframework.aot.hint.MemberCategory;
 import org.springframework.aot.hint.ReflectionHints;
 import org.springframework.aot.hint.annotation.ReflectiveProcessor;
+import org.springframework.util.ClassUtils;
 
 /**
  * Registers what a native image needs for a locked method: the method, its fallback, the methods of
@@ -37,8 +38,7 @@ public final class LockedMethodHints implements ReflectiveProcessor {
     }
     for (DistributedLock declared : LockAnnotations.of(method, method, type)) {
       if (declared.key().length > 0) {
-        new BindingReflectionHintsRegistrar()
-            .registerReflectionHints(hints, method.getGenericParameterTypes());
+        registerKeyValues(hints, method);
       }
       for (Method candidate : type.getDeclaredMethods()) {
         if (FallbackMethod.hasName(candidate, declared.fallback())) {
@@ -46,5 +46,22 @@ public final class LockedMethodHints implements ReflectiveProcessor {
         }
       }
     }
+  }
+
+  /** {@link KeyDigest} also looks up {@code toString()} of each record within the arguments. */
+  private static void registerKeyValues(ReflectionHints hints, Method method) {
+    BindingReflectionHintsRegistrar properties = new BindingReflectionHintsRegistrar();
+    properties.registerReflectionHints(hints, method.getGenericParameterTypes());
+    ReflectionHints ofArguments = new ReflectionHints();
+    properties.registerReflectionHints(ofArguments, method.getGenericParameterTypes());
+    ClassLoader loader = method.getDeclaringClass().getClassLoader();
+    ofArguments
+        .typeHints()
+        .map(hint -> hint.getType().getName())
+        .filter(name -> ClassUtils.isPresent(name, loader))
+        .map(name -> ClassUtils.resolveClassName(name, loader))
+        .filter(Class::isRecord)
+        .map(record -> ClassUtils.getMethod(record, "toString"))
+        .forEach(toString -> hints.registerMethod(toString, ExecutableMode.INVOKE));
   }
 }

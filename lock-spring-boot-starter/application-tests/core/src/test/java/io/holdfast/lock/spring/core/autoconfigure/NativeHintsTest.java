@@ -34,4 +34,14 @@ class NativeHintsTest {
     assertThat(line).isNotNull();
     assertThat(line.methods().map(ExecutableHint::getName)).contains("sku");
   }
+
+  /** A digest, and so the name of the lock, depends on whether that method is generated. */
+  @Test
+  void toStringOfARecordWithinAnArgument_canBeFound() {
+    RuntimeHints hints = new RuntimeHints();
+    new ReflectiveRuntimeHintsRegistrar().registerRuntimeHints(hints, Packing.class);
+
+    assertThat(hints.reflection().getTypeHint(Line.class).methods().map(ExecutableHint::getName))
+        .contains("toString");
+  }
 }

@@ -99,7 +99,8 @@ class OwnClassPathTest extends LockFixture {
     Path classes = dir.resolve("classes");
     LIBRARIES.call(Bare.class, "prepare", dir.toString(), onRedis());
     LIBRARIES.compile(dir.resolve("sources"), classes);
-    assertThat(hints(classes)).contains("\"work\"", "io.holdfast.lock.LockClient", ".lua");
+    assertThat(hints(classes))
+        .contains("\"work\"", "io.holdfast.lock.LockClient", ".lua", "java.lang.Iterable");
     System.setProperty("spring.aot.enabled", "true");
     try (OwnClassPath image = starterAlone().withFirst(classes)) {
       assertThat(image.call(Bare.class, "work", (Object) onRedis())).isEqualTo("locked");
