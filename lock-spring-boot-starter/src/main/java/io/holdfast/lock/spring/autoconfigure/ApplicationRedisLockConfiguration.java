@@ -44,6 +44,7 @@ class ApplicationRedisLockConfiguration {
             ? null
             : BootRedisDetails.find(beans, environment).orElse(null);
     if (details != null) {
+      redis.warnOfJedisConfiguration(details);
       if (!clients.hasCredentials()) {
         redis.warnOfRefreshScope(null);
       }

@@ -21,6 +21,7 @@ import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.core.Ordered;
 import org.springframework.core.PriorityOrdered;
+import org.springframework.data.redis.connection.RedisConfiguration;
 import org.springframework.data.redis.connection.RedisConnectionFactory;
 import org.springframework.data.redis.connection.lettuce.LettuceConnectionFactory;
 
@@ -115,6 +116,21 @@ public final class ApplicationRedis
               + " rotate the password, define a RedisCredentialsProvider bean named"
               + " lockRedisCredentials that returns the current password",
           String.join(", ", scoped));
+    }
+  }
+
+  /**
+   * Warns of the beans that Spring Boot prefers to its connection details when it sets up Jedis.
+   */
+  public void warnOfJedisConfiguration(BootRedisDetails used) {
+    String[] names = requireBeans().getBeanNamesForType(RedisConfiguration.class, true, false);
+    if (names.length > 0 && BootRedisDetails.hasFactoryOf("Jedis", requireBeans())) {
+      LOG.warn(
+          "Locks use the Redis at {} (spring.data.redis.*), but Jedis may get another address from"
+              + " the bean {}. All instances must lock on the same Redis: set"
+              + " holdfast.lock.redis.uri to confirm or change the address",
+          String.join(",", used.addresses()),
+          String.join(", ", names));
     }
   }
 

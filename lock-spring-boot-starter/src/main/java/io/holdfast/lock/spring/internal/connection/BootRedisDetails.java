@@ -91,7 +91,7 @@ public final class BootRedisDetails {
   }
 
   /** Returns the Sentinels, the nodes of the cluster, or the one server, as host:port. */
-  private List<String> addresses() {
+  List<String> addresses() {
     Object sentinel = get(details, "getSentinel");
     Object several = sentinel != null ? sentinel : get(details, "getCluster");
     if (several != null) {

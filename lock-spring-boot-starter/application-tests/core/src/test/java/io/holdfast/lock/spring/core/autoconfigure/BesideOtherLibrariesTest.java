@@ -39,6 +39,7 @@ import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.annotation.Bean;
+import org.springframework.data.redis.connection.RedisStandaloneConfiguration;
 import org.springframework.data.redis.connection.jedis.JedisConnectionFactory;
 import org.springframework.integration.support.locks.DefaultLockRegistry;
 import org.springframework.integration.support.locks.LockRegistry;
@@ -255,8 +256,25 @@ class BesideOtherLibrariesTest extends LockFixture {
                 try (Lease lease = context.getBean(LockClient.class).lock("jedis").acquire()) {
                   assertThat(other.lock(lease.lockName()).tryAcquire()).isEmpty();
                 }
-                assertThat(output).doesNotContain("client-type");
+                assertThat(output).doesNotContain("client-type", "Jedis may");
               });
     }
+  }
+
+  @Test
+  void jedisFactory_withItsAddressInABean_causesAWarning_andMovesNoLock(CapturedOutput output) {
+    try (InMemoryRedis cache = InMemoryRedis.start()) {
+      assertJedisLocks(
+          withRedisOfBoot(redis().port())
+              .withBean(
+                  "cache",
+                  RedisStandaloneConfiguration.class,
+                  () -> new RedisStandaloneConfiguration("127.0.0.1", cache.port())),
+          rival());
+    }
+
+    assertThat(output)
+        .containsOnlyOnce("Locks use the Redis at 127.0.0.1:" + redis().port())
+        .contains("Jedis may get another address from the bean cache");
   }
 }
