@@ -1,6 +1,7 @@
 package io.holdfast.lock.spring.autoconfigure;
 
 import io.holdfast.lock.spring.LockAdvisor;
+import io.holdfast.lock.spring.internal.settings.TestLocks;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -62,6 +63,9 @@ final class UnusedPropertyCheck {
   }
 
   private void checkClient(LockDeployment inUse, LockDeployment requested) {
+    if (inUse == LockDeployment.OWN_CLIENT && TestLocks.of(beans) == TestLocks.IN_MEMORY) {
+      return; // The test's annotation has set the properties, and logs a warning of its own.
+    }
     boolean isChosenByBean = inUse == LockDeployment.OWN_CLIENT || hasOwnDetails(inUse);
     if (inUse != requested && !isChosenByBean && !isSameServer(inUse)) {
       // The locks stay, because instances of an earlier build may still hold theirs there.

@@ -10,12 +10,15 @@ import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.test.context.TestPropertySource;
 
 /**
- * Annotates a test whose application uses a lock server inside the test's process, regardless of
- * the application's own configuration. Locks, leases, fencing tokens and timeouts are real; only
- * the server is embedded. Needs {@code io.holdfast:lock-test-server}. The request timeout is 10 s.
+ * Annotates a test whose application uses a lock server inside the test's process, even if the
+ * address of a Redis is configured. Locks, leases, fencing tokens and timeouts are real; only the
+ * server is embedded. Needs {@code io.holdfast:lock-test-server}. The request timeout is 10 s.
  *
  * <p>With {@code @SpringBootTest}, the annotation replaces the Redis server that the locks use.
  * With a test slice, the annotation also adds the lock client.
+ *
+ * <p>The annotation does not replace a {@code LockClient} bean that the application defines. The
+ * test then acquires and releases locks on that bean's Redis, and logs a warning.
  *
  * <p>In a {@code @Transactional} test, a fenced method can join a transaction that has already
  * executed statements, on any database. That transaction does not check the method's token. In a
