@@ -4,10 +4,8 @@ import io.holdfast.lock.LockClient;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.context.annotation.Bean;
-import org.springframework.context.annotation.Configuration;
 
 /** Locks on a separate Redis deployment. */
-@Configuration(proxyBeanMethods = false)
 @ConditionalOnBean(LockRedisConnectionDetails.class)
 @ConditionalOnMissingBean(LockClient.class)
 class DedicatedRedisLockConfiguration {

@@ -7,7 +7,7 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.context.annotation.Bean;
-import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Import;
 import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.PropertySource;
 
@@ -16,9 +16,12 @@ import org.springframework.core.env.PropertySource;
  * locks away from a Redis, where they exclude other processes. For other spellings of true, {@link
  * FallbackLockConfiguration} starts the server if there is no Redis.
  */
-@Configuration(proxyBeanMethods = false)
 @ConditionalOnProperty(name = EmbeddedLockConfiguration.PROPERTY, havingValue = "true")
 @ConditionalOnMissingBean(LockClient.class)
+@Import({
+  EmbeddedLockConfiguration.ServerAvailable.class,
+  EmbeddedLockConfiguration.ServerMissing.class
+})
 class EmbeddedLockConfiguration {
 
   static final String PROPERTY = "holdfast.lock.embedded";
@@ -28,7 +31,6 @@ class EmbeddedLockConfiguration {
   private static final String TEST_PROPERTIES = "Inlined Test Properties";
 
   /** Used if the server is on the class path. */
-  @Configuration(proxyBeanMethods = false)
   @ConditionalOnClass(name = SERVER)
   static class ServerAvailable {
 
@@ -52,7 +54,6 @@ class EmbeddedLockConfiguration {
   }
 
   /** Used if the server is not on the class path. */
-  @Configuration(proxyBeanMethods = false)
   @ConditionalOnMissingClass(SERVER)
   static class ServerMissing {
 

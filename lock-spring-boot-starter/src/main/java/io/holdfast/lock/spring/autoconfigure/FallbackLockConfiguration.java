@@ -7,7 +7,6 @@ import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.ssl.SslBundles;
 import org.springframework.context.annotation.Bean;
-import org.springframework.context.annotation.Configuration;
 import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.util.ClassUtils;
 
@@ -16,7 +15,6 @@ import org.springframework.util.ClassUtils;
  * AOT processing the conditions have seen only those of the build. Without a Redis, fails with a
  * description of what is missing.
  */
-@Configuration(proxyBeanMethods = false)
 @ConditionalOnMissingBean(LockClient.class)
 class FallbackLockConfiguration implements DisposableBean {
 

@@ -22,7 +22,6 @@ import org.springframework.boot.context.properties.EnableConfigurationProperties
 import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.context.annotation.Bean;
-import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.ImportRuntimeHints;
 import org.springframework.context.annotation.Role;
@@ -31,8 +30,12 @@ import org.springframework.core.env.Environment;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 
-/** The lock client, its properties and its checks. */
-@Configuration(proxyBeanMethods = false)
+/**
+ * The lock client, its properties and its checks.
+ *
+ * <p>This class and its imports have no {@code @Configuration}, because a component scan would then
+ * register them in any order, and without the conditions of the class that imports them.
+ */
 @ConditionalOnSwitch(Switch.LOCKS)
 @EnableConfigurationProperties(LockProperties.class)
 @ImportRuntimeHints(LockRuntimeHints.class)
@@ -46,6 +49,7 @@ import org.springframework.util.ReflectionUtils;
   ApplicationRedisLockConfiguration.class,
   FallbackLockConfiguration.class,
   ShutdownConfiguration.class,
+  ComponentScanCheck.class,
   EarlyContext.Registrar.class
 })
 @SuppressWarnings("deprecation") // Lettuce 6 has only RedisCredentialsProvider.

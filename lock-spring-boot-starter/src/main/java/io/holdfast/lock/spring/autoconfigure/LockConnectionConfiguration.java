@@ -11,11 +11,9 @@ import org.springframework.boot.ssl.SslBundles;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.ConditionContext;
 import org.springframework.context.annotation.Conditional;
-import org.springframework.context.annotation.Configuration;
 import org.springframework.core.type.AnnotatedTypeMetadata;
 
 /** Connection details from properties. */
-@Configuration(proxyBeanMethods = false)
 class LockConnectionConfiguration {
 
   @Bean

@@ -9,10 +9,8 @@ import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.context.annotation.Bean;
-import org.springframework.context.annotation.Configuration;
 
 /** Records metrics and observations of locks if the application has registries for them. */
-@Configuration(proxyBeanMethods = false)
 @ConditionalOnClass({MeterRegistry.class, ObservationRegistry.class})
 class MicrometerLockConfiguration {
 

@@ -6,10 +6,8 @@ import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.context.annotation.Bean;
-import org.springframework.context.annotation.Configuration;
 
 /** Locks on a quorum of masters. */
-@Configuration(proxyBeanMethods = false)
 @ConditionalOnBean(RedLockConnectionDetails.class)
 @ConditionalOnMissingBean(LockClient.class)
 class RedLockConfiguration {

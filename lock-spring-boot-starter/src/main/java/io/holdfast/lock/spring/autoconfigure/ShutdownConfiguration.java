@@ -8,12 +8,10 @@ import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.context.SmartLifecycle;
 import org.springframework.context.annotation.Bean;
-import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.Role;
 
 /** Runs each step of the {@link LockShutdown} in its phase of the application's lifecycle. */
-@Configuration(proxyBeanMethods = false)
 @Import(EarlyContext.Registrar.class)
 class ShutdownConfiguration {
 

@@ -6,12 +6,12 @@ import io.holdfast.lock.engine.DefaultLockClient;
 import io.holdfast.lock.engine.SystemRuntime;
 import io.holdfast.lock.spring.autoconfigure.LockAutoConfiguration;
 import io.holdfast.lock.spring.internal.settings.TestLocks;
-import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.AutoConfigureBefore;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Primary;
 
 /** Replaces the application's lock client; imported by {@link AutoConfigureNoOpLocks} only. */
-@AutoConfiguration(before = LockAutoConfiguration.class)
+@AutoConfigureBefore(LockAutoConfiguration.class)
 class NoOpLockAutoConfiguration {
 
   @Bean

@@ -1,13 +1,11 @@
 package io.holdfast.lock.spring.test;
 
 import io.holdfast.lock.spring.internal.call.FencedCalls;
-import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.context.annotation.Bean;
 import org.springframework.test.context.transaction.TestTransaction;
 
 /** Lets fenced methods join the transaction of a test; imported by the test annotations only. */
-@AutoConfiguration
 @ConditionalOnClass(name = "org.springframework.transaction.TransactionManager")
 class TestTransactionAutoConfiguration {
 

@@ -4,6 +4,7 @@ import static com.tngtech.archunit.base.DescribedPredicate.not;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.belongToAnyOf;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideOutsideOfPackage;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.Architectures.layeredArchitecture;
 
@@ -29,6 +30,8 @@ import io.holdfast.lock.spring.LockSettings;
 import io.holdfast.lock.spring.LockedCall;
 import io.holdfast.lock.spring.MistakePolicy;
 import io.holdfast.lock.spring.OnFailure;
+import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.stereotype.Component;
 
 @ArchTag("lint")
 @AnalyzeClasses(
@@ -174,4 +177,17 @@ class LockSpringArchitectureTest {
           .resideInAnyPackage(
               "org.springframework.boot.autoconfigure..", "io.holdfast.lock.spring.autoconfigure")
           .because("it also works without Spring Boot if its advisor is a bean");
+
+  @ArchTest
+  static final ArchRule ONLY_PUBLIC_AUTO_CONFIGURATIONS_ARE_COMPONENTS =
+      classes()
+          .that()
+          .areMetaAnnotatedWith(Component.class)
+          .should()
+          .beAnnotatedWith(AutoConfiguration.class)
+          .andShould()
+          .bePublic()
+          .because(
+              "a component scan would register others without the conditions and the order of their"
+                  + " imports");
 }
