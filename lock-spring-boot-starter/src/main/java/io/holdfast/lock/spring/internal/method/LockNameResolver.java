@@ -8,9 +8,12 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.springframework.beans.factory.BeanFactory;
+import org.springframework.beans.factory.config.ConfigurableBeanFactory;
 import org.springframework.context.expression.BeanFactoryResolver;
+import org.springframework.expression.EvaluationException;
+import org.springframework.expression.TypeLocator;
 import org.springframework.expression.spel.support.StandardEvaluationContext;
+import org.springframework.expression.spel.support.StandardTypeLocator;
 
 /** Evaluates the lock names of a call. Immutable. */
 public final class LockNameResolver {
@@ -68,7 +71,7 @@ public final class LockNameResolver {
    * @param method the method whose arguments the keys use
    * @param beans resolves {@code @bean} in a key
    */
-  LockNameResolver(List<Source> sources, LockedMethod method, BeanFactory beans) {
+  LockNameResolver(List<Source> sources, LockedMethod method, ConfigurableBeanFactory beans) {
     this.method = method;
     this.sources = sources;
     for (Source source : sources) {
@@ -77,6 +80,8 @@ public final class LockNameResolver {
       declared.add(new Names(source.name(), keys));
     }
     shared.setBeanResolver(new BeanFactoryResolver(beans));
+    TypeLocator ofBeans = new StandardTypeLocator(beans.getBeanClassLoader());
+    shared.setTypeLocator(name -> findType(name, ofBeans));
     this.constant =
         declared.stream().allMatch(each -> each.keys().isEmpty())
             ? declared.stream().map(Names::name).distinct().toList()
@@ -110,5 +115,17 @@ public final class LockNameResolver {
       each.addTo(names, context);
     }
     return List.copyOf(names);
+  }
+
+  /**
+   * Tries the thread's class loader last. It may have a plugin's classes, but in the common pool it
+   * lacks those of an executable jar.
+   */
+  private static Class<?> findType(String name, TypeLocator ofBeans) {
+    try {
+      return ofBeans.findType(name);
+    } catch (EvaluationException notFound) {
+      return new StandardTypeLocator().findType(name);
+    }
   }
 }
