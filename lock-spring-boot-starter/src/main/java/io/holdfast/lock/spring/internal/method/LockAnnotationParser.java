@@ -4,8 +4,10 @@ import io.holdfast.lock.LockOptions;
 import io.holdfast.lock.engine.locks.LockNameValidator;
 import io.holdfast.lock.spring.DistributedLock;
 import io.holdfast.lock.spring.FencingToken;
+import io.holdfast.lock.spring.LockFailureHandler;
 import io.holdfast.lock.spring.LockKind;
 import io.holdfast.lock.spring.LockSettings;
+import io.holdfast.lock.spring.OnFailure;
 import java.lang.reflect.Modifier;
 import java.time.Duration;
 import java.util.Arrays;
@@ -13,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
@@ -35,6 +38,9 @@ public final class LockAnnotationParser {
 
   private final ConfigurableBeanFactory beans;
   private final LockSettings settings;
+
+  /** The classes and annotations already reported. One annotation can apply to several methods. */
+  private final Set<List<Object>> unusedFallbacks = ConcurrentHashMap.newKeySet();
 
   /**
    * Creates a parser for the annotations of one application.
@@ -61,6 +67,7 @@ public final class LockAnnotationParser {
     List<LockNameResolver.Source> names =
         annotations.stream().map(each -> names(each, locked)).toList();
     requireConsistent(declared, names, locked);
+    warnOfUnusedFallback(declared, locked);
     ExecutionModel executionModel = ExecutionModel.of(locked);
     if (declared.interruptOnLoss() && executionModel == ExecutionModel.WEB_REQUEST) {
       throw locked.invalid(
@@ -205,6 +212,18 @@ public final class LockAnnotationParser {
       }
       LOG.warn(
           "@DistributedLock on {}: each call will fail, because its {}", locked, e.getMessage());
+    }
+  }
+
+  private void warnOfUnusedFallback(DistributedLock declared, LockedMethod locked) {
+    if ((!declared.fallback().isEmpty() || declared.handler() != LockFailureHandler.class)
+        && declared.onFailure() != OnFailure.FALLBACK
+        && declared.onUnavailable() != OnFailure.FALLBACK
+        && unusedFallbacks.add(List.of(locked.type(), declared))) {
+      LOG.warn(
+          "@DistributedLock on {}: its fallback or handler is never called. Set onFailure or"
+              + " onUnavailable to OnFailure.FALLBACK",
+          locked);
     }
   }
 

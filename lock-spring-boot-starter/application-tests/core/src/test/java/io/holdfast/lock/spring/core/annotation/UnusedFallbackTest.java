@@ -1,0 +1,61 @@
+package io.holdfast.lock.spring.core.annotation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.holdfast.lock.spring.DistributedLock;
+import io.holdfast.lock.spring.LockFailureHandler;
+import io.holdfast.lock.spring.OnFailure;
+import io.holdfast.lock.spring.core.LockFixture;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
+
+/** A fallback or handler that no failure policy selects. */
+@ExtendWith(OutputCaptureExtension.class)
+class UnusedFallbackTest extends LockFixture {
+
+  private static final String WARNING = "is never called";
+
+  interface Handler extends LockFailureHandler {}
+
+  static class WithFallback implements Runnable {
+    @Override
+    @DistributedLock(name = "a", fallback = "misspelled")
+    public void run() {}
+  }
+
+  @DistributedLock(name = "a", onFailure = OnFailure.SKIP, handler = Handler.class)
+  static class WithHandler {
+    public void open() {}
+
+    public void shut() {}
+  }
+
+  static class Used {
+    @DistributedLock(name = "a", onFailure = OnFailure.FALLBACK, fallback = "instead")
+    public void whenBusy() {}
+
+    @DistributedLock(name = "a", onUnavailable = OnFailure.FALLBACK, fallback = "instead")
+    public void whenDown() {}
+
+    public void instead() {}
+  }
+
+  @ParameterizedTest
+  @ValueSource(classes = {WithFallback.class, WithHandler.class})
+  void withoutThePolicy_causesOneWarning(Class<?> bean, CapturedOutput log) {
+    application().withBean(bean).run(context -> assertThat(context).hasNotFailed());
+
+    assertThat(log).containsOnlyOnce(WARNING).contains(bean.getName());
+  }
+
+  @Test
+  void withEitherPolicy_causesNoWarning(CapturedOutput log) {
+    application().withBean(Used.class).run(context -> assertThat(context).hasNotFailed());
+
+    assertThat(log).doesNotContain(WARNING);
+  }
+}
