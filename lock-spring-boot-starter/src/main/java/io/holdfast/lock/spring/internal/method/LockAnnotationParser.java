@@ -20,7 +20,9 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.springframework.beans.factory.BeanExpressionException;
 import org.springframework.beans.factory.config.ConfigurableBeanFactory;
+import org.springframework.beans.factory.config.EmbeddedValueResolver;
 import org.springframework.boot.convert.DurationStyle;
 import org.springframework.context.annotation.Bean;
 import org.springframework.core.annotation.AnnotatedElementUtils;
@@ -257,9 +259,9 @@ public final class LockAnnotationParser {
       if (permits != 1) {
         throw locked.invalid("it sets both permits and permitsString", "Remove one of them");
       }
-      String text = text("permitsString", declared.permitsString(), locked);
+      String text = value("permitsString", declared.permitsString(), locked);
       try {
-        permits = Integer.parseInt(text.strip());
+        permits = Integer.parseInt(text);
       } catch (NumberFormatException e) {
         throw locked.invalid(
             "its permitsString '%s' is not an int".formatted(text),
@@ -321,7 +323,7 @@ public final class LockAnnotationParser {
     LockOptions.Builder options = settings.defaults().toBuilder().group(group(name));
     set("waitTime", declared.waitTime(), locked, options::waitTime);
     set("leaseTime", declared.leaseTime(), locked, options::leaseTime);
-    requireUnit(text("leaseTime", declared.leaseTime(), locked), locked);
+    requireUnit(value("leaseTime", declared.leaseTime(), locked), locked);
     set("maxHold", declared.maxHold(), locked, options::maxHold);
     if (declared.kind() == LockKind.MUTEX) {
       set("retain", declared.retain(), locked, options::retain);
@@ -349,7 +351,7 @@ public final class LockAnnotationParser {
 
   private void set(
       String attribute, String source, LockedMethod locked, Consumer<Duration> option) {
-    if (text(attribute, source, locked).isBlank()) {
+    if (value(attribute, source, locked).isEmpty()) {
       return;
     }
     try {
@@ -360,8 +362,8 @@ public final class LockAnnotationParser {
   }
 
   private Duration duration(String attribute, String source, LockedMethod locked) {
-    String text = text(attribute, source, locked);
-    if (text.isBlank()) {
+    String text = value(attribute, source, locked);
+    if (text.isEmpty()) {
       return Duration.ZERO;
     }
     try {
@@ -380,6 +382,23 @@ public final class LockAnnotationParser {
       throw locked.invalid(
           "its %s '%s' is not a duration".formatted(attribute, text), "Write 10s, 500ms or PT10S");
     }
+  }
+
+  /** Returns the text of a duration or a number, which may be the result of an expression. */
+  private String value(String attribute, String source, LockedMethod locked) {
+    String text = text(attribute, source, locked);
+    String problem = "has no value";
+    try {
+      String value = new EmbeddedValueResolver(beans).resolveStringValue(text);
+      if (value != null) {
+        return value.strip();
+      }
+    } catch (BeanExpressionException e) {
+      problem = "cannot be evaluated: " + e.getMostSpecificCause().getMessage();
+    }
+    throw locked.invalid(
+        "its %s '%s' %s".formatted(attribute, text, problem),
+        "Correct the expression. It is evaluated at startup, so it cannot use the arguments");
   }
 
   private String text(String attribute, String source, LockedMethod locked) {

@@ -11,8 +11,10 @@ import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.beans.factory.support.DefaultListableBeanFactory;
-import org.springframework.core.env.StandardEnvironment;
+import org.springframework.context.expression.StandardBeanExpressionResolver;
+import org.springframework.mock.env.MockEnvironment;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.util.ClassUtils;
 
@@ -46,6 +48,15 @@ class LockAnnotationParserTest {
         maxHold = "${unset:}")
     public void emptyPlaceholders() {}
 
+    @DistributedLock(
+        name = "a",
+        waitTime = "${time}",
+        leaseTime = "${time}",
+        maxHold = "${time}",
+        minHold = "${time}",
+        retain = "${time}")
+    public void configured() {}
+
     @DistributedLock(name = "a", waitTime = "0s")
     public void request() {}
 
@@ -63,16 +74,20 @@ class LockAnnotationParserTest {
   }
 
   private static LockOptions optionsOf(String method) {
+    return parse(method, new MockEnvironment()).options();
+  }
+
+  private static LockOperation parse(String method, MockEnvironment environment) {
     DefaultListableBeanFactory beans = new DefaultListableBeanFactory();
-    beans.addEmbeddedValueResolver(new StandardEnvironment()::resolvePlaceholders);
+    beans.addEmbeddedValueResolver(environment::resolvePlaceholders);
+    beans.setBeanExpressionResolver(new StandardBeanExpressionResolver());
     return new LockOperationSource(
             new LockAnnotationParser(beans, new Defaults()),
             (annotation, place, problem, action) -> {
               throw new AssertionError(problem);
             },
             key -> {})
-        .operationFor(ClassUtils.getMethod(Service.class, method), Service.class)
-        .options();
+        .operationFor(ClassUtils.getMethod(Service.class, method), Service.class);
   }
 
   @Test
@@ -89,5 +104,20 @@ class LockAnnotationParserTest {
   void withoutWaitTime_onlyACronScheduleRetries_withinHalfItsMinHold(
       String method, Duration expected) {
     assertThat(optionsOf(method).retryTime()).isEqualTo(expected);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"5s ", " 5s", "#{2 + 3}s", "#{T(java.time.Duration).ofSeconds(5)}"})
+  void durations_mayHaveBlanksAndExpressions(String time) {
+    LockOperation parsed = parse("configured", new MockEnvironment().withProperty("time", time));
+
+    assertThat(parsed.options())
+        .extracting(
+            LockOptions::waitTime,
+            LockOptions::leaseTime,
+            LockOptions::maxHold,
+            LockOptions::retain)
+        .containsOnly(Duration.ofSeconds(5));
+    assertThat(parsed.minHold()).hasSeconds(5);
   }
 }

@@ -13,7 +13,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** The size of a semaphore from a property. */
 @Tag("ci")
@@ -29,6 +28,8 @@ class PermitsStringTest extends LockFixture {
       return until;
     }
   }
+
+  record Quota(int calls) {}
 
   static class Both {
     @DistributedLock(name = "a", kind = LockKind.PERMIT, permits = 2, permitsString = "2")
@@ -54,11 +55,12 @@ class PermitsStringTest extends LockFixture {
   }
 
   @ParameterizedTest
-  @ValueSource(ints = {1, 3})
-  void property_limitsTheConcurrentCalls(int limit) {
+  @CsvSource({"1, 1", "3, 3", "'#{1 + 1}', 2", "'#{@quota.calls()}', 4"})
+  void property_limitsTheConcurrentCalls(String text, int limit) {
     application()
         .withBean(Geocoder.class)
-        .withPropertyValues("geocoder.limit=" + limit)
+        .withBean("quota", Quota.class, () -> new Quota(4))
+        .withPropertyValues("geocoder.limit=" + text)
         .run(
             context -> {
               CompletableFuture<String> until = new CompletableFuture<>();
@@ -77,6 +79,8 @@ class PermitsStringTest extends LockFixture {
   @ParameterizedTest
   @CsvSource({
     "many, not an int",
+    "'#{#argument}', has no value",
+    "'#{@missing}', cannot be evaluated",
     "2.5, not an int",
     "'', not an int",
     "3000000000, not an int",
