@@ -101,6 +101,11 @@ class OutdatedEntityTest {
       return sell(article());
     }
 
+    @DistributedLock("stock")
+    public boolean sellWithoutTransaction() {
+      return sell(article());
+    }
+
     private static boolean sell(Article article) {
       if (article.pieces == 0) {
         return false;
@@ -184,5 +189,15 @@ class OutdatedEntityTest {
   void transactionThatBeganEarlier_sellsTwiceWithoutRemedy(String how, boolean isSoldTwice) {
     Boolean sold = transaction.execute(status -> shop.order(how));
     assertThat(sold).isEqualTo(isSoldTwice);
+  }
+
+  /** The aspect that the annotation replaces may have begun the transaction. */
+  @Test
+  void lockedMethod_savesItsEntityOnlyIfItIsTransactional() {
+    assertThat(stock.sellWithoutTransaction()).isTrue();
+    assertThat(stock.article().pieces).isEqualTo(1);
+
+    assertThat(stock.sell()).isTrue();
+    assertThat(stock.article().pieces).isZero();
   }
 }
