@@ -262,8 +262,7 @@ class LocksPageTest {
 
   @Test
   void election() {
-    LeaderElection election =
-        locks.election("scheduler", LockOptions.builder().group("election").build());
+    LeaderElection election = locks.election("scheduler");
 
     Candidacy candidacy = election.campaign(term -> scheduler.start(term));
     Optional<Leader> leader = election.leader();

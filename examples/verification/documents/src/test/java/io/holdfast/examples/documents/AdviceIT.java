@@ -1,6 +1,7 @@
 package io.holdfast.examples.documents;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.holdfast.lock.LeaderElection.Candidacy;
 import io.holdfast.lock.Lease;
@@ -13,6 +14,7 @@ import io.holdfast.lock.spring.DistributedLock;
 import io.holdfast.lock.spring.HeldLock;
 import io.holdfast.lock.spring.autoconfigure.LockAnnotationAutoConfiguration;
 import io.holdfast.lock.spring.autoconfigure.LockAutoConfiguration;
+import io.holdfast.lock.spring.autoconfigure.LockProperties;
 import io.holdfast.server.embedded.InMemoryRedis;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -71,9 +73,12 @@ class AdviceIT {
 
   static class Leadership {
     @Bean
-    Candidacy polling(LockClient locks, ExecutorService executor, Poller poller) {
+    Candidacy polling(
+        LockClient locks, LockProperties properties, ExecutorService executor, Poller poller) {
+      LockOptions options =
+          properties.options().toBuilder().retain(Duration.ZERO).group("election").build();
       return locks
-          .election("poller", LockOptions.builder().group("election").build())
+          .election("poller", options)
           .campaign(
               term -> {
                 Future<?> work = executor.submit(poller::pollUntilInterrupted);
@@ -136,6 +141,41 @@ class AdviceIT {
 
     assertThat(poller.stopped).succeedsWithin(BUSY);
     assertThat(lost).isNotDone();
+  }
+
+  @Test
+  void leader_onAQuorum_keepsTheConfiguredLeaseTime() {
+    try (InMemoryRedis second = InMemoryRedis.start();
+        InMemoryRedis third = InMemoryRedis.start()) {
+      leadership()
+          .withPropertyValues(
+              "holdfast.lock.redis.uri=",
+              "holdfast.lock.redlock.nodes="
+                  + String.join(",", redis.uri(), second.uri(), third.uri()),
+              "holdfast.lock.redlock.delayed-restart=no-node",
+              "holdfast.lock.redlock.connect-timeout=1m",
+              "holdfast.lock.lease-time=20s")
+          .run(
+              context -> {
+                assertThat(context.getBean(Poller.class).started).succeedsWithin(BUSY);
+                LockOptions fresh = LockOptions.builder().group("election").build();
+                assertThatThrownBy(() -> context.getBean(LockClient.class).election("other", fresh))
+                    .hasMessageContaining("longestLeaseTime");
+              });
+    }
+  }
+
+  @Test
+  void leader_withADefaultForRetain_isElected() {
+    leadership()
+        .withPropertyValues("holdfast.lock.retain=1s")
+        .run(context -> assertThat(context.getBean(Poller.class).started).succeedsWithin(BUSY));
+  }
+
+  private ApplicationContextRunner leadership() {
+    return application
+        .withBean(ExecutorService.class, () -> executor)
+        .withUserConfiguration(Poller.class, Leadership.class);
   }
 
   @Test

@@ -131,8 +131,7 @@ final class LockCode {
   }
 
   static void election(LockClient locks, Scheduler scheduler, Dashboard dashboard) {
-    LeaderElection election =
-        locks.election("scheduler", LockOptions.builder().group("election").build());
+    LeaderElection election = locks.election("scheduler");
 
     Candidacy candidacy = election.campaign(term -> scheduler.start(term)); // until it resigns
     Optional<Leader> leader = election.leader(); // owner name and fencing token
