@@ -36,8 +36,8 @@ import org.springframework.util.function.SingletonSupplier;
 public final class LockAdvisor extends AbstractPointcutAdvisor {
 
   /**
-   * The default order: inside security, but outside transactions, caching and other advice with the
-   * lowest precedence.
+   * The default order: inside {@code @EnableMethodSecurity}, but outside transactions, caching and
+   * other advice with the lowest precedence.
    */
   public static final int DEFAULT_ORDER = LOWEST_PRECEDENCE - 1000;
 

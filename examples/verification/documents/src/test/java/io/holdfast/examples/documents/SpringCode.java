@@ -100,7 +100,9 @@ final class SpringCode {
     }
   }
 
-  record Place(String name) {}
+  record Place(String name) {
+    static final Place UNKNOWN = new Place("");
+  }
 
   interface Geocoder {
     Place find(String address);
@@ -121,9 +123,18 @@ final class SpringCode {
     @DistributedLock(name = "ledger", waitTime = "1h")
     public void importPayments() {}
 
-    @DistributedLock(name = "geocoder", kind = LockKind.PERMIT, permits = 5)
+    @DistributedLock(
+        name = "geocoder",
+        kind = LockKind.PERMIT,
+        permits = 5,
+        onFailure = OnFailure.FALLBACK,
+        fallback = "whenBusy")
     public Place find(String address) {
       return geocoder.find(address);
+    }
+
+    public Place whenBusy(String address) {
+      return Place.UNKNOWN;
     }
   }
 

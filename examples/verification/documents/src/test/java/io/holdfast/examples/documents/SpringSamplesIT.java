@@ -158,6 +158,16 @@ class SpringSamplesIT {
   }
 
   @Test
+  void busySemaphore_callsTheFallback() throws InterruptedException {
+    SpringCode.FrequentCases cases = application.getBean(SpringCode.FrequentCases.class);
+
+    locks
+        .semaphore("geocoder", 5)
+        .permits(5)
+        .withLease(all -> assertThat(cases.find("Berlin")).isSameAs(cases.whenBusy("Berlin")));
+  }
+
+  @Test
   void fencedMethods_holdTheLocksThatThePagesName() {
     application.getBean(SpringCode.FencedService.class).close(42);
     application.getBean(SpringCode.Parts.class).cancel(42);
