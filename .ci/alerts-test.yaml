@@ -102,13 +102,13 @@ tests:
         values: 0+9x19 180x40 189+9x20
     promql_expr_test:
       - expr: &firingForThreeMinutes count by (alertname) (count_over_time(ALERTS{alertstate="firing"}[2m59s]) == 12)
-        eval_time: 11m
+        eval_time: 13m
         exp_samples: &bothFailures [{labels: '{alertname="LocksUnavailable"}', value: 1}, {labels: '{alertname="LockRenewalsFail"}', value: 1}]
       - expr: &firing count by (alertname) (ALERTS{alertstate="firing"})
         eval_time: 15m
         exp_samples: *bothFailures
       - expr: *firing
-        eval_time: 15m15s
+        eval_time: 17m
         exp_samples: []
 
   - name: one call a minute, which fails from minute 3 to 10
@@ -124,13 +124,13 @@ tests:
         values: 1x3 2x3 3x35 4x3 5x3
     promql_expr_test:
       - expr: *firingForThreeMinutes
-        eval_time: 9m
+        eval_time: 11m
         exp_samples: *bothFailures
       - expr: *firing
         eval_time: 10m45s
         exp_samples: *bothFailures
       - expr: *firing
-        eval_time: 11m
+        eval_time: 12m
         exp_samples: []
 
   - name: the same with one scrape a minute
@@ -146,10 +146,10 @@ tests:
         values: 1 2 3x8 4 5
     promql_expr_test:
       - expr: *firingForThreeMinutes
-        eval_time: 9m
+        eval_time: 11m
         exp_samples: *bothFailures
       - expr: *firing
-        eval_time: 11m
+        eval_time: 12m
         exp_samples: []
 
   - name: the same while another instance works
@@ -173,7 +173,7 @@ tests:
         values: 0+9x43
     promql_expr_test:
       - expr: *firingForThreeMinutes
-        eval_time: 9m
+        eval_time: 11m
         exp_samples: *bothFailures
 
   - name: one call a minute, which fails once
@@ -205,7 +205,24 @@ tests:
         values: 0+6x40
     promql_expr_test:
       - expr: *firingForThreeMinutes
-        eval_time: 7m
+        eval_time: 9m
+        exp_samples: *bothFailures
+
+  - name: the same with twelve calls a minute, so that some scrapes see no new failure
+    interval: 15s
+    input_series:
+      - series: holdfast_lock_acquire_seconds_count{job="shop",instance="a",group="order",outcome="unavailable"}
+        values: &fourAMinute 0x3 4x3 8x3 12x3 16x3 20x3 24x3 28x3 32x3 36x3 40x3 44x3 48x3 52x3 56x3 60x3 64x3 68x3 72x3 76x3 80x3
+      - series: holdfast_lock_acquire_seconds_count{job="shop",instance="a",group="order",outcome="granted"}
+        values: 0+2x83
+      - series: holdfast_lock_renewals_total{job="shop",instance="a",group="order",result="failed"}
+        values: *fourAMinute
+      - series: holdfast_lock_renewals_total{job="shop",instance="a",group="order",result="renewed"}
+        values: 0+2x83
+    promql_expr_test:
+      # Both fire from minute 6 on, without a gap.
+      - expr: count by (alertname) (count_over_time(ALERTS{alertstate="firing"}[13m59s]) == 56)
+        eval_time: 20m
         exp_samples: *bothFailures
 
   - name: a lost lease

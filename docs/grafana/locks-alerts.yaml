@@ -12,20 +12,11 @@ groups:
             Another client may have held the lock at the same time. The protected resource has rejected
             writes with the older fencing token, if it checks tokens.
 
-      # An instance is in trouble if a call has failed since the previous scrape. So is an instance with few calls, if one has
-      # failed within two minutes and none has succeeded within one. "for" outlasts that, so one failure is not enough.
+      # "for" outlasts the window by three minutes, so a short stall is not enough.
       # Misses an instance with holdfast.lock.fail-fast=false that has never connected: watch its health, too.
       - alert: LocksUnavailable
-        expr: |
-          sum by (job) (
-            irate(holdfast_lock_acquire_seconds_count{outcome="unavailable"}[2m]) > 0
-            or (
-              (holdfast_lock_acquire_seconds_count{outcome="unavailable"} - holdfast_lock_acquire_seconds_count offset 2m) / 120 > 0
-              unless on (job, instance)
-              holdfast_lock_acquire_seconds_count{outcome=~"granted|taken"} > holdfast_lock_acquire_seconds_count offset 1m
-            )
-          )
-        for: 3m
+        expr: sum by (job) (rate(holdfast_lock_acquire_seconds_count{outcome="unavailable"}[2m])) > 0
+        for: 5m
         labels:
           severity: critical
         annotations:
@@ -34,16 +25,8 @@ groups:
 
       # The same rule for renewals. A lease that ends sooner is reported by LockLeaseLost.
       - alert: LockRenewalsFail
-        expr: |
-          sum by (job) (
-            irate(holdfast_lock_renewals_total{result="failed"}[2m]) > 0
-            or (
-              (holdfast_lock_renewals_total{result="failed"} - holdfast_lock_renewals_total offset 2m) / 120 > 0
-              unless on (job, instance)
-              holdfast_lock_renewals_total{result="renewed"} > holdfast_lock_renewals_total offset 1m
-            )
-          )
-        for: 3m
+        expr: sum by (job) (rate(holdfast_lock_renewals_total{result="failed"}[2m])) > 0
+        for: 5m
         labels:
           severity: warning
         annotations:
