@@ -1,6 +1,7 @@
 package io.holdfast.lock.redlock;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.holdfast.lock.engine.runtime.RenewalReplies;
 import io.holdfast.lock.spi.BackendException;
 import io.holdfast.lock.spi.Renewal;
 import io.holdfast.lock.spi.RenewalReply;
@@ -66,9 +67,11 @@ record QuorumRenewal(QuorumContext context, AttemptRegistry attempts, QuorumRele
         .send(timeout, node -> tally.send(node, renewal));
     return tally.replies.thenApply(
         replies ->
-            Arrays.stream(positions)
-                .mapToObj(i -> i < 0 ? RenewalReply.GONE : replies.get(i))
-                .toList());
+            new RenewalReplies(
+                Arrays.stream(positions)
+                    .mapToObj(i -> i < 0 ? RenewalReply.GONE : replies.get(i))
+                    .toList(),
+                tally.lastFailure));
   }
 
   private final class RenewalTally implements FanOutRequest.ReplyHandler<QuorumNode.RenewalVotes> {
@@ -77,6 +80,7 @@ record QuorumRenewal(QuorumContext context, AttemptRegistry attempts, QuorumRele
     private final long sentAt = context.time().nanoTime();
     private final CompletableFuture<List<RenewalReply>> replies = new CompletableFuture<>();
     private final ReentrantLock lock = new ReentrantLock();
+    private volatile @Nullable BackendException lastFailure;
 
     // The result for each lease, and the replies by kind.
     @GuardedBy("lock")
@@ -140,6 +144,8 @@ record QuorumRenewal(QuorumContext context, AttemptRegistry attempts, QuorumRele
 
     @Override
     public void onFailure(QuorumNode node, BackendException why) {
+      lastFailure =
+          BackendException.transientFailure(node.address() + ": " + why.getMessage(), why);
       count(null);
     }
 

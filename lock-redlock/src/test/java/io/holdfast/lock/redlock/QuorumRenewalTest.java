@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.holdfast.lock.Lease;
 import io.holdfast.lock.LeaseState;
 import io.holdfast.lock.LockOptions;
+import io.holdfast.lock.engine.runtime.RenewalReplies;
 import io.holdfast.lock.spi.AcquireReply;
 import io.holdfast.lock.spi.BackendException;
 import io.holdfast.lock.spi.GrantListener;
@@ -148,6 +149,7 @@ class QuorumRenewalTest {
     assertThat(replies).isNotDone();
     masters.time.advance(Duration.ofMillis(1));
     assertThat(replies).isCompletedWithValue(List.of(RenewalReply.FAILED));
+    assertThat(RenewalReplies.causeOf(replies.join())).hasMessageContaining(": did not reply");
   }
 
   @Test

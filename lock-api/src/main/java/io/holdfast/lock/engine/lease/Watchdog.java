@@ -2,8 +2,8 @@ package io.holdfast.lock.engine.lease;
 
 import io.holdfast.lock.LossReason;
 import io.holdfast.lock.engine.runtime.Engine;
+import io.holdfast.lock.engine.runtime.RenewalReplies;
 import io.holdfast.lock.engine.runtime.TimerQueue;
-import io.holdfast.lock.spi.BackendException;
 import io.holdfast.lock.spi.LockBackend;
 import io.holdfast.lock.spi.Renewal;
 import io.holdfast.lock.spi.RenewalReply;
@@ -187,7 +187,7 @@ final class Watchdog {
         failing.set(false);
         return;
       }
-      Throwable cause = failure == null ? unconfirmed() : Engine.unwrap(failure);
+      Throwable cause = replies == null ? Engine.unwrap(failure) : RenewalReplies.causeOf(replies);
       logFailure(failed, cause);
       failed.forEach(grant -> onFailed(grant, cause));
     }
@@ -213,11 +213,6 @@ final class Watchdog {
             grant.holder().onRenewalFailed(after);
           }
         });
-  }
-
-  /** Returns the failure of leases that the reply to a request reports as not renewed. */
-  private static BackendException unconfirmed() {
-    return BackendException.transientFailure("the backend did not confirm the renewal", null);
   }
 
   /**

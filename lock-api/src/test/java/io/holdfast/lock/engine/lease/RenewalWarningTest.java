@@ -12,6 +12,7 @@ import io.holdfast.lock.LockOptions;
 import io.holdfast.lock.engine.DefaultLockClient;
 import io.holdfast.lock.engine.ScriptedBackend;
 import io.holdfast.lock.engine.ScriptedBackend.Batch;
+import io.holdfast.lock.engine.runtime.RenewalReplies;
 import io.holdfast.lock.spi.AcquireReply.Granted;
 import io.holdfast.lock.spi.BackendException;
 import io.holdfast.lock.spi.RenewalReply;
@@ -133,18 +134,21 @@ class RenewalWarningTest {
 
   /** In a cluster, one request can contain leases of several masters. */
   @Test
-  void failureOfSomeRenewalsInARequest_isLoggedOnce() {
+  void failureOfSomeRenewalsInARequest_isLoggedOnce_withItsCause() {
     Lease failing = acquire("failing");
     Lease renewed = acquire("renewed");
     runtime.advance(LEASE_TIME.dividedBy(3));
 
-    backend.lastBatch().reply().complete(failedOnly("failing"));
+    backend
+        .lastBatch()
+        .reply()
+        .complete(new RenewalReplies(failedOnly("failing"), new IllegalStateException(CAUSE)));
     runtime.advance(UNTIL_RETRY);
     failRenewal();
 
     assertThat(failing.state()).isEqualTo(LeaseState.AT_RISK);
     assertThat(renewed.state()).isEqualTo(LeaseState.HELD);
-    assertThat(warnings()).singleElement().asString().contains("(1 in this request)");
+    assertThat(warnings()).singleElement().asString().contains("(1 in this request)", CAUSE);
   }
 
   private List<RenewalReply> failedOnly(String lockName) {

@@ -1,5 +1,6 @@
 package io.holdfast.lock.redis.internal.protocol;
 
+import io.holdfast.lock.engine.runtime.RenewalReplies;
 import io.holdfast.lock.redis.internal.script.ClusterSlots;
 import io.holdfast.lock.redis.internal.script.RedisKeys;
 import io.holdfast.lock.redis.internal.script.ScriptArguments;
@@ -106,14 +107,13 @@ public final class BatchRenewal {
               .toCompletableFuture());
     }
     return CompletableFuture.allOf(sent.toArray(CompletableFuture[]::new))
-        .exceptionally(
-            failure -> {
+        .handle(
+            (done, failure) -> {
               if (sent.stream().allMatch(CompletableFuture::isCompletedExceptionally)) {
                 throw (CompletionException) failure; // As allOf promises.
               }
-              return null;
-            })
-        .thenApply(done -> List.of(replies));
+              return new RenewalReplies(List.of(replies), failure);
+            });
   }
 
   private CompletionStage<List<RenewalReply>> send(List<Renewal> renewals) {

@@ -3,6 +3,7 @@ package io.holdfast.lock.redis.internal.protocol;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.holdfast.lock.engine.runtime.RenewalReplies;
 import io.holdfast.lock.redis.internal.script.RedisKeys;
 import io.holdfast.lock.redis.internal.script.ScriptArguments;
 import io.holdfast.lock.redis.internal.script.Scripts;
@@ -171,6 +172,7 @@ class BatchRenewalTest {
     assertThat(replies)
         .isCompletedWithValue(
             List.of(RenewalReply.RENEWED, RenewalReply.FAILED, RenewalReply.GONE));
+    assertThat(RenewalReplies.causeOf(replies.join())).hasMessage("cut");
   }
 
   /** A mutex and a write lock are renewed by two scripts. */
