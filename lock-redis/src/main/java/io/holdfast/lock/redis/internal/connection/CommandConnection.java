@@ -83,7 +83,7 @@ abstract class CommandConnection implements ScriptExecutor, RedisConnectionState
             endpoint.requestTimeout(),
             this::timedOut,
             // A master of a cluster to which Lettuce could not connect may have been replaced.
-            cause -> failures.onFailure(Reason.LOST, cause));
+            (server, cause) -> failures.onFailure(server, Reason.LOST, cause));
   }
 
   // ---- what differs between a server and a cluster
@@ -102,7 +102,7 @@ abstract class CommandConnection implements ScriptExecutor, RedisConnectionState
 
   /** Called when a reply of the server has timed out. */
   void timedOut(String server) {
-    failures.onFailure(Reason.UNRESPONSIVE, Failures.at(server, new TimeoutException()));
+    failures.onFailure(server, Reason.UNRESPONSIVE, Failures.at(server, new TimeoutException()));
   }
 
   // ---- requests
@@ -197,7 +197,7 @@ abstract class CommandConnection implements ScriptExecutor, RedisConnectionState
     }
     BackendException failure = Failures.at(command.server(), refusal);
     if (Failures.isFromReplica(refusal)) {
-      failures.onFailure(Reason.LOST, failure);
+      failures.onFailure(command.server(), Reason.LOST, failure);
     } else if (!Scripts.isProbe(command.script()) && Failures.isAboutAllLocks(refusal)) {
       refusals.refused(failure);
     }
@@ -218,7 +218,7 @@ abstract class CommandConnection implements ScriptExecutor, RedisConnectionState
           if (hello.isReplica()) {
             BackendException failure = Failures.replica(command.server());
             command.completeExceptionally(failure.withoutEffect());
-            failures.onFailure(Reason.LOST, failure);
+            failures.onFailure(command.server(), Reason.LOST, failure);
           } else {
             command.completeExceptionally(refusal);
           }
@@ -363,7 +363,7 @@ abstract class CommandConnection implements ScriptExecutor, RedisConnectionState
   void connectionLost(String server) {
     disconnects.incrementAndGet();
     replies.connectionLost(server);
-    failures.onFailure(Reason.LOST, Failures.connectionLost(server));
+    failures.onFailure(server, Reason.LOST, Failures.connectionLost(server));
   }
 
   /** Closes the connection, and blocks as {@link Closing#await} does. */

@@ -33,6 +33,11 @@ public interface FailureListener {
    */
   void onFailure(Reason reason, BackendException cause);
 
+  /** Does the same for a listener that has to know the address of the server that has failed. */
+  default void onFailure(String server, Reason reason, BackendException cause) {
+    onFailure(reason, cause);
+  }
+
   /** Called each time that a node replies that its cluster does not serve a slot. */
   default void onClusterDown() {}
 }

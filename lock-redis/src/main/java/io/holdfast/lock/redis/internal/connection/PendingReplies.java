@@ -5,13 +5,14 @@ import io.holdfast.lock.spi.BackendException;
 import io.lettuce.core.RedisConnectionException;
 import io.lettuce.core.RedisException;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The replies that a connection is waiting for. Each completes, or fails when the connection is
@@ -28,7 +29,7 @@ final class PendingReplies {
   private final RunningTime time;
   private final long timeoutNanos;
   private final Consumer<String> onTimeout;
-  private final Consumer<BackendException> onUnreachable;
+  private final BiConsumer<String, BackendException> onUnreachable;
   private final Set<PendingReply<?>> pending = ConcurrentHashMap.newKeySet();
   private final AtomicBoolean checkScheduled = new AtomicBoolean();
 
@@ -42,15 +43,15 @@ final class PendingReplies {
    * @param time runs the timeout check
    * @param timeout the timeout of each reply
    * @param onTimeout receives the address of a server whose reply has timed out; must not block
-   * @param onUnreachable receives the reason if a command could not be sent, because no connection
-   *     to its server could be opened; must not block
+   * @param onUnreachable receives the address and the reason if a command could not be sent,
+   *     because no connection to its server could be opened; must not block
    */
   PendingReplies(
       String address,
       RunningTime time,
       Duration timeout,
       Consumer<String> onTimeout,
-      Consumer<BackendException> onUnreachable) {
+      BiConsumer<String, BackendException> onUnreachable) {
     this.address = address;
     this.time = time;
     this.timeoutNanos = timeout.toNanos();
@@ -92,20 +93,20 @@ final class PendingReplies {
     boolean isMoving =
         pending.size() >= LONG_QUEUE && hasRepliedSince(System.nanoTime() - timeoutNanos / 2);
     long limitNanos = isMoving ? 2 * timeoutNanos : timeoutNanos;
-    @Nullable String silent = null;
+    Set<String> silent = new HashSet<>();
     for (PendingReply<?> reply : pending) {
       long waitedNanos = reply.waitedNanos(now);
       if (waitedNanos >= limitNanos) {
-        silent = reply.isReported ? silent : reply.server();
+        if (!reply.isReported) {
+          silent.add(reply.server());
+        }
         reply.isReported = true;
         if (waitedNanos >= reply.ownTimeoutNanos) {
           reply.completeExceptionally(new TimeoutException());
         }
       }
     }
-    if (silent != null) {
-      onTimeout.accept(silent);
-    }
+    silent.forEach(onTimeout);
   }
 
   /** Returns the time that the timeouts have not counted. */
@@ -181,7 +182,7 @@ final class PendingReplies {
       all.pending.remove(this);
       BackendException cause = Failures.at(server(), failure);
       if (Failures.root(failure) instanceof RedisConnectionException) {
-        all.onUnreachable.accept(cause);
+        all.onUnreachable.accept(server(), cause);
       }
       return super.completeExceptionally(cause);
     }

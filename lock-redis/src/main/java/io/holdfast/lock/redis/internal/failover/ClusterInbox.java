@@ -108,7 +108,7 @@ public final class ClusterInbox implements Inbox, Reconnector.Owner<ClusterInbox
         });
     KeepAlive.start(
         subscriber.connection,
-        () -> replace(subscriber, Failures.silent(endpoint.address()).getMessage()));
+        () -> replace(subscriber, Failures.silent("the node for messages").getMessage()));
     watchMembership(subscriber);
     subscriber.connection.addListener(
         new RedisConnectionStateListener() {

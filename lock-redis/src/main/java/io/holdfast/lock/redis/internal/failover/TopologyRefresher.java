@@ -4,6 +4,7 @@ import io.holdfast.lock.redis.internal.connection.ClusterConnection;
 import io.holdfast.lock.redis.internal.connection.FailureListener;
 import io.holdfast.lock.redis.internal.connection.FailureListener.Reason;
 import io.holdfast.lock.redis.internal.connection.NettyTimeSource;
+import io.holdfast.lock.redis.internal.connection.RedisAddress;
 import io.holdfast.lock.spi.BackendException;
 import io.lettuce.core.RedisURI;
 import io.lettuce.core.cluster.RedisClusterClient;
@@ -17,6 +18,8 @@ import io.lettuce.core.resource.ClientResources;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -68,6 +71,10 @@ public final class TopologyRefresher implements FailureListener {
   private final StatefulRedisClusterConnectionImpl<String, String> connection;
   private final NettyTimeSource time;
   private final Set<String> pendingRequests = ConcurrentHashMap.newKeySet();
+
+  /** The time of the last failure of each server whose loss is in the log, by its address. */
+  private final Map<String, Long> lostServers = new ConcurrentHashMap<>();
+
   private final AtomicBoolean searching = new AtomicBoolean();
   private final AtomicBoolean refreshing = new AtomicBoolean();
   private final Disposable changes;
@@ -106,9 +113,56 @@ public final class TopologyRefresher implements FailureListener {
   public void onFailure(Reason reason, BackendException cause) {
     lastFailureAt = time.nanoTime();
     if (searching.compareAndSet(false, true)) {
-      LOG.warn("Looking for the present masters of the cluster: {}", cause.getMessage());
       search();
     }
+  }
+
+  @Override
+  public void onFailure(String server, Reason reason, BackendException cause) {
+    onFailure(reason, cause);
+    if (lostServers.put(server, time.nanoTime()) == null) {
+      LOG.warn("Looking for the present masters of the cluster: {}", cause.getMessage());
+      awaitReturn(server, masterAt(server).isPresent());
+    }
+  }
+
+  /**
+   * Logs the end of a master's outage. That no request has failed for a while does not prove it,
+   * because the client may have sent none. So the master then has to reply to one.
+   */
+  private void awaitReturn(String server, boolean wasMaster) {
+    long now = time.nanoTime();
+    Duration left = SEARCH_TIMEOUT.minusNanos(now - lostServers.getOrDefault(server, now));
+    Optional<RedisClusterNode> master = masterAt(server);
+    if (connection.isClosed()) {
+      return;
+    }
+    if (!left.isNegative()) {
+      time.schedule(left, () -> awaitReturn(server, wasMaster));
+    } else if (master.isPresent()) {
+      nodesReportedBy(master.get())
+          .whenComplete(
+              (reply, failure) -> {
+                if (failure == null) {
+                  lostServers.remove(server);
+                  LOG.info("{} replies again", server);
+                } else {
+                  time.schedule(SEARCH_TIMEOUT, () -> awaitReturn(server, wasMaster));
+                }
+              });
+    } else {
+      lostServers.remove(server);
+      if (wasMaster) {
+        LOG.info("{} is no longer a master of the cluster", server);
+      }
+    }
+  }
+
+  private Optional<RedisClusterNode> masterAt(String server) {
+    return connection.getPartitions().stream()
+        .filter(node -> RedisAddress.describe(node.getUri()).equals(server))
+        .filter(node -> !node.getSlots().isEmpty())
+        .findAny();
   }
 
   /**
@@ -144,12 +198,14 @@ public final class TopologyRefresher implements FailureListener {
   private void request(RedisClusterNode node) {
     String id = node.getNodeId();
     if (pendingRequests.add(id)) {
-      CompletionStage<Void> answer =
-          ClusterConnection.connectionTo(connection, node)
-              .thenCompose(there -> there.async().clusterNodes())
-              .thenAccept(this::update);
+      CompletionStage<Void> answer = nodesReportedBy(node).thenAccept(this::update);
       answer.whenComplete((learned, failure) -> pendingRequests.remove(id));
     }
+  }
+
+  private CompletionStage<String> nodesReportedBy(RedisClusterNode node) {
+    return ClusterConnection.connectionTo(connection, node)
+        .thenCompose(there -> there.async().clusterNodes());
   }
 
   private void update(String nodes) {

@@ -23,7 +23,7 @@ class PendingRepliesTest {
           new RunningTime(time, STEP, STEP, Runnable::run),
           TIMEOUT,
           silent::add,
-          unreachable -> {});
+          (server, unreachable) -> {});
   private final PendingReply<String> reply = new PendingReply<>(replies);
 
   @Test

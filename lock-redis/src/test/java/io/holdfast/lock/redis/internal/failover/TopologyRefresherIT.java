@@ -3,9 +3,17 @@ package io.holdfast.lock.redis.internal.failover;
 import static java.util.concurrent.TimeUnit.MINUTES;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
+import ch.qos.logback.classic.Level;
+import io.holdfast.lock.LockClient;
+import io.holdfast.lock.LockUnavailableException;
+import io.holdfast.lock.redis.RedisLocks;
 import io.holdfast.lock.redis.internal.connection.FailureListener.Reason;
 import io.holdfast.lock.redis.internal.connection.Failures;
+import io.holdfast.lock.redis.testing.LogWarnings;
+import io.holdfast.lock.redis.testing.RawRedis;
 import io.holdfast.server.embedded.ClusterTopology;
 import io.holdfast.server.embedded.InMemoryRedis;
 import io.holdfast.server.embedded.Topology;
@@ -15,6 +23,8 @@ import io.lettuce.core.cluster.StatefulRedisClusterConnectionImpl;
 import io.lettuce.core.cluster.api.StatefulRedisClusterConnection;
 import io.lettuce.core.cluster.models.partitions.Partitions;
 import io.lettuce.core.cluster.models.partitions.RedisClusterNode;
+import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.DisplayName;
@@ -47,6 +57,42 @@ class TopologyRefresherIT {
       assertThat(portAtTheReport.get(1, MINUTES)).isEqualTo(other.port());
       topology.close();
     }
+  }
+
+  @Test
+  @Tag("ci")
+  void lostMasters_areLoggedOnceEach_andSoIsTheirReturnOrReplacement() throws Exception {
+    try (ClusterTopology nodes = Topology.cluster(3, 1, Duration.ofHours(1));
+        LockClient locks = RedisLocks.builder().cluster().uri(nodes.uris().get(0)).connect();
+        LogWarnings log = new LogWarnings(TopologyRefresher.class.getName(), Level.INFO)) {
+      InMemoryRedis returning = nodes.masterOf("a");
+      InMemoryRedis replaced = nodes.masterOf("b");
+      InMemoryRedis replica = nodes.replicasOf(replaced).get(0);
+      returning.stop();
+      replaced.stop();
+      for (String name : List.of("a", "b", "a")) {
+        assertThatThrownBy(locks.lock(name)::tryAcquire)
+            .isInstanceOf(LockUnavailableException.class);
+      }
+
+      returning.resume();
+      RawRedis.at(replica.port()).command("CLUSTER", "FAILOVER", "TAKEOVER");
+
+      awaitOutage(log, returning, "replies again");
+      awaitOutage(log, replaced, "is no longer a master");
+    }
+  }
+
+  private static void awaitOutage(LogWarnings log, InMemoryRedis master, String end) {
+    await()
+        .atMost(Duration.ofSeconds(30))
+        .untilAsserted(
+            () ->
+                assertThat(log.soFar())
+                    .filteredOn(line -> line.contains(master.uri() + " "))
+                    .satisfiesExactly(
+                        line -> assertThat(line).contains("did not reply"),
+                        line -> assertThat(line).contains(end)));
   }
 
   @Test
