@@ -26,6 +26,7 @@
           </dependenciesToScan>
           <includes>
             <include>${matrix.tests}</include>
+            <include>BusyCommonPoolIT</include>
           </includes>
         </configuration>
       </plugin>

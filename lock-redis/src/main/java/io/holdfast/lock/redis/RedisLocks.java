@@ -153,6 +153,10 @@ public final class RedisLocks {
      * credentials, as providers of expiring tokens do, open connections authenticate again with
      * each new token.
      *
+     * <p>The provider may block, unless it is an {@code ImmediateRedisCredentialsProvider}. It is
+     * called again if it has not answered within half of the connect timeout. Only its first answer
+     * may take up to a minute.
+     *
      * @param credentials the provider for all servers. With {@link #client(RedisClient)} it
      *     replaces the credentials of that client, for locks only
      */

@@ -17,7 +17,8 @@ import org.slf4j.LoggerFactory;
  * <p>A cluster needs a new client, because a cluster client has one topology for all connections,
  * and locks need other rules for refreshing it. Other credentials need a new client too, because
  * the options of a client decide whether its connections authenticate again with a new token. So
- * does a host name, because Lettuce's client tries only its first address.
+ * does a host name, because Lettuce's client tries only its first address, and so do {@link
+ * FetchedCredentials}.
  *
  * @param address the address for messages
  * @param copies creates clients with the settings of the application's client
@@ -39,7 +40,8 @@ record ApplicationClient(
 
   @Override
   public Provided<RedisClient> singleServer(RedisURI uri) {
-    if (hasOtherCredentials || (client.getClass() == RedisClient.class && hasHostName(uri))) {
+    boolean needsCopy = hasHostName(uri) || FetchedCredentials.neededBy(uri).findAny().isPresent();
+    if (hasOtherCredentials || (client.getClass() == RedisClient.class && needsCopy)) {
       return withListeners(copies.singleServer(uri));
     }
     if (hasHostName(uri)) {

@@ -3,6 +3,8 @@ package io.holdfast.lock.redis.internal.startup;
 import io.holdfast.lock.redis.internal.address.HostNames;
 import io.holdfast.lock.redis.internal.address.PinningClient;
 import io.lettuce.core.ClientOptions;
+import io.lettuce.core.ConnectionBuilder;
+import io.lettuce.core.ConnectionEvents;
 import io.lettuce.core.ConnectionFuture;
 import io.lettuce.core.RedisChannelWriter;
 import io.lettuce.core.RedisURI;
@@ -16,9 +18,11 @@ import io.lettuce.core.pubsub.StatefulRedisPubSubConnection;
 import io.lettuce.core.pubsub.StatefulRedisPubSubConnectionImpl;
 import io.lettuce.core.pubsub.api.sync.RedisPubSubCommands;
 import io.lettuce.core.resource.ClientResources;
+import java.net.SocketAddress;
 import java.time.Duration;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import reactor.core.publisher.Mono;
 
 /**
  * A client whose connections have no synchronous API. Nothing here uses it, and Lettuce would
@@ -78,5 +82,16 @@ final class AsyncOnlyClient extends PinningClient {
         return null;
       }
     };
+  }
+
+  @Override
+  @SuppressWarnings("deprecation") // Lettuce 6 has only the methods with Reactor's types.
+  protected void connectionBuilder(
+      Mono<SocketAddress> address,
+      ConnectionBuilder builder,
+      ConnectionEvents events,
+      RedisURI uri) {
+    super.connectionBuilder(address, builder, events, uri);
+    FetchedCredentials.attach(builder, uri);
   }
 }

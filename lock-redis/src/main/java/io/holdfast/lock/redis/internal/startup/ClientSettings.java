@@ -115,8 +115,7 @@ record ClientSettings(
 
   /**
    * Reads the URI for each connection, because applications rotate a password by changing it. An
-   * immediate provider stays immediate: with any other provider, Lettuce's handshake waits for a
-   * thread of the common pool, which the application may keep busy.
+   * immediate provider stays immediate, so that it needs no {@link FetchedCredentials}.
    */
   private static RedisCredentialsProvider currentCredentialsOf(RedisURI source) {
     RedisCredentialsProvider current = () -> source.getCredentialsProvider().resolveCredentials();

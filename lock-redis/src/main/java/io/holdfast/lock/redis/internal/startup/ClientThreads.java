@@ -43,7 +43,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
@@ -75,6 +77,8 @@ final class ClientThreads {
 
   private static final Logger LOG = LoggerFactory.getLogger(ClientThreads.class);
   private static final int COMPUTATION_THREADS = 2;
+  private static final int CREDENTIAL_THREADS = 64;
+  private static final int MAX_QUEUED_CREDENTIAL_CALLS = 1_024;
   private static final Duration RECONNECT_DELAY = Duration.ofMillis(100);
   private static final Duration SHUTDOWN_TIMEOUT = Duration.ofSeconds(2);
 
@@ -89,12 +93,24 @@ final class ClientThreads {
   private final ChannelGroup connections =
       new DefaultChannelGroup("holdfast", ImmediateEventExecutor.INSTANCE, true);
 
+  /** They call credentials providers, and end as soon as they are idle. */
+  private final ThreadPoolExecutor credentialThreads =
+      new ThreadPoolExecutor(
+          CREDENTIAL_THREADS,
+          CREDENTIAL_THREADS,
+          1,
+          TimeUnit.MILLISECONDS,
+          new LinkedBlockingQueue<>(MAX_QUEUED_CREDENTIAL_CALLS),
+          new DefaultThreadFactory("lock-credentials", true),
+          new ThreadPoolExecutor.DiscardOldestPolicy());
+
   private ClientThreads(
       Pool pool,
       Duration connectTimeout,
       @Nullable ClientResources network,
       @Nullable HostNames clusterNames) {
     this.pool = pool;
+    credentialThreads.allowCoreThreadTimeOut(true);
     RunningTime time = RunningTimer.runningTime(pool.timer);
     HostNames names = clusterNames == null ? new HostNames() : clusterNames;
     this.resources =
@@ -110,7 +126,11 @@ final class ClientThreads {
             .nettyCustomizer(
                 customizer(
                     network == null ? new NettyCustomizer() {} : network.nettyCustomizer(),
-                    connection -> NewConnection.watch(connection, names, time, connectTimeout)))
+                    connection -> {
+                      NewConnection.watch(connection, names, time, connectTimeout);
+                      FetchedCredentials.beforeHandshake(
+                          connection, credentialThreads, connectTimeout.dividedBy(2));
+                    }))
             .build();
   }
 
@@ -242,6 +262,7 @@ final class ClientThreads {
       client.shutdown(Duration.ZERO, SHUTDOWN_TIMEOUT);
     } finally {
       await(connections.close());
+      credentialThreads.shutdownNow();
       // A task that was already running may have begun to open another connection.
       runPendingTasks(pool.computation);
       pool.io.groups.values().forEach(ClientThreads::runPendingTasks);

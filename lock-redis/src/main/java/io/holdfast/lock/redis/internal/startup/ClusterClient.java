@@ -2,14 +2,18 @@ package io.holdfast.lock.redis.internal.startup;
 
 import static io.holdfast.lock.redis.internal.failover.ClusterInbox.hasSlots;
 
+import io.lettuce.core.ConnectionBuilder;
+import io.lettuce.core.ConnectionEvents;
 import io.lettuce.core.RedisURI;
 import io.lettuce.core.cluster.RedisClusterClient;
 import io.lettuce.core.cluster.models.partitions.Partitions;
 import io.lettuce.core.resource.ClientResources;
+import java.net.SocketAddress;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import reactor.core.publisher.Mono;
 
 /**
  * A cluster client that never takes its topology from a node that was removed and reset.
@@ -35,5 +39,16 @@ final class ClusterClient extends RedisClusterClient {
     return current != null && hasSlots(current)
         ? current.clone()
         : super.determinePartitions(current, reports);
+  }
+
+  @Override
+  @SuppressWarnings("deprecation") // Lettuce 6 has only the methods with Reactor's types.
+  protected void connectionBuilder(
+      Mono<SocketAddress> address,
+      ConnectionBuilder builder,
+      ConnectionEvents events,
+      RedisURI uri) {
+    super.connectionBuilder(address, builder, events, uri);
+    FetchedCredentials.attach(builder, uri);
   }
 }

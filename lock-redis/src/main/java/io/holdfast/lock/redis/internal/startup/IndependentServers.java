@@ -47,6 +47,7 @@ public record IndependentServers(
     if (credentials != null) {
       servers.forEach(server -> server.setCredentialsProvider(credentials));
     }
+    FetchedCredentials.install(servers);
     DeploymentCheck.apply(
         HazardPolicy.WARN, RedisAddress.describe(servers), DeploymentProbe.tls(servers));
     ConnectionOptions options = new ConnectionOptions(requestTimeout, connectTimeout, tls);

@@ -35,6 +35,7 @@ record NewClients(ConnectionOptions options, @Nullable ClientResources network, 
 
   @Override
   public Provided<RedisClient> singleServer(RedisURI uri) {
+    FetchedCredentials.install(List.of(uri));
     ClientThreads threads = ClientThreads.start(IO_THREADS, options, network, null);
     RedisClient client =
         new AsyncOnlyClient(
@@ -49,6 +50,7 @@ record NewClients(ConnectionOptions options, @Nullable ClientResources network, 
 
   @Override
   public Provided<RedisClusterClient> cluster(List<RedisURI> uris) {
+    FetchedCredentials.install(uris);
     ClientThreads threads = ClientThreads.start(IO_THREADS, options, network, names);
     RedisClusterClient client =
         new ClusterClient(threads.resources(), uris.stream().map(this::withTimeout).toList());

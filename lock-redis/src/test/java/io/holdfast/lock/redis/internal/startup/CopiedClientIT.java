@@ -106,10 +106,10 @@ class CopiedClientIT extends ServerFixture {
     RawRedis.at(server.port()).createUser("app", "pw");
     CompletableFuture<Void> tokenService = new CompletableFuture<>();
     RedisCredentials token = RedisCredentials.just("app", "pw");
-    // Delays only the handshake. Lettuce also asks before it connects, when no timeout runs.
+    // Delays only the handshake. The provider is also called before the first socket opens.
     uri.setCredentialsProvider(
         () ->
-            ioThreads.stream().anyMatch(EventExecutor::inEventLoop)
+            !ioThreads.isEmpty()
                 ? Mono.fromFuture(tokenService.thenApply(up -> token))
                 : Mono.just(token));
 

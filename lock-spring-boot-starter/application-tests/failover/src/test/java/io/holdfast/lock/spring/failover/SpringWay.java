@@ -47,14 +47,21 @@ public abstract class SpringWay implements Way {
     this.library = library;
   }
 
-  /** Does not use {@code SpringApplication}, which would reset the log that tests read. */
   @Override
   public Instance start(Settings settings) {
+    AnnotationConfigApplicationContext context = context(properties(settings));
+    assertThat(context.getBean(RedisConnectionFactory.class).getClass().getSimpleName())
+        .startsWith(library);
+    return new Instance(context.getBean(LockClient.class), context::close);
+  }
+
+  /** Does not use {@code SpringApplication}, which would reset the log that tests read. */
+  static AnnotationConfigApplicationContext context(Map<String, Object> properties) {
     AnnotationConfigApplicationContext context = new AnnotationConfigApplicationContext();
     context
         .getEnvironment()
         .getPropertySources()
-        .addFirst(new MapPropertySource("settings", properties(settings)));
+        .addFirst(new MapPropertySource("settings", properties));
     context.register(
         Configurations.getClasses(
             AutoConfigurations.of(
@@ -62,9 +69,7 @@ public abstract class SpringWay implements Way {
                 redisAutoConfiguration(),
                 LockAutoConfiguration.class)));
     context.refresh();
-    assertThat(context.getBean(RedisConnectionFactory.class).getClass().getSimpleName())
-        .startsWith(library);
-    return new Instance(context.getBean(LockClient.class), context::close);
+    return context;
   }
 
   private static Class<?> redisAutoConfiguration() {
