@@ -32,24 +32,27 @@ import org.springframework.scheduling.TaskScheduler;
  * <i>follow-up</i> calls on the same scheduler, so that no thread ever waits:
  *
  * <pre>
- * a call finds                  the follow-up
- * a due run                     none
- * a run that is due later       a new call at that time
- * the lock held, or no Redis    reads the record without blocking, with growing pauses, and then
- *                               repeats the same call
+ * state            its follow-up               a regular call           left by
+ * ON_SCHEDULE      none, or a planned call     replaces the follow-up   a failure, or (1)
+ * NEXT_CALL_EARLY  a planned call              is skipped (1)           any call
+ * RETRYING         reads, with growing pauses  joins the retry (2)      a decision, or the deadline
+ * REPORTED (3)     reads, with long pauses     joins it, new deadline   a decision, or that call
+ * (1) A follow-up of a rate or delay usually finds that another instance has just started the run.
+ *     The next regular call falls into the same period, so it needs no request.
+ * (2) A call that has lost the reply to its start must find that start again.
+ * (3) Only for a rate or delay. A cron call ends at the deadline.
  * </pre>
  *
- * <p>At most one follow-up is pending. A regular call replaces it, unless it is a retry: a call
- * that has lost the reply to its start must find that start again. A tick is either pending or
- * being called, never both, because it would otherwise run twice.
+ * <p>A call ends with a <i>decision</i> of {@link JobRecord}, which may plan another call, or with
+ * a <i>failure</i>, because the lock is held or Redis is unavailable. A retry reads the record
+ * without blocking until the failure is over, and then repeats the same call. At most one follow-up
+ * is pending. A tick is either pending or being called, never both, because it would otherwise run
+ * twice. A retry without a pending follow-up is replaced by the next regular call.
  *
- * <p>A follow-up of a rate or delay usually finds that another instance has just started the run.
- * The next regular call falls into the same period, so it sends no request, and keeps the new
- * follow-up.
- *
- * <p>With {@link CatchUp}, a retry lasts for the whole window. The timer also <i>checks</i> the
- * record when the application is ready, after each call, and while a run is open. A check that
- * finds a missed or cut-off run plans a follow-up, which is decided like any other call.
+ * <p>With {@link CatchUp}, a retry lasts for the whole window, or until the next scheduled time.
+ * Beside any state, the timer then also <i>checks</i> the record: when the application is ready,
+ * and after each call. A check plans a late call unless the timer is retrying, or plans another
+ * check, or ends the checks. A late call is decided like any other call.
  *
  * <p>Thread-safe. The monitor is never held while calling out.
  */
@@ -72,13 +75,23 @@ final class JobTimer {
   private volatile @Nullable Future<?> regular;
 
   @GuardedBy("this")
+  private State state = State.ON_SCHEDULE;
+
+  /** The follow-up; null while it calls the job, and if the scheduler has rejected it. */
+  @GuardedBy("this")
   private @Nullable Task pending;
 
+  /** Null unless the state is {@code RETRYING} or {@code REPORTED}. */
   @GuardedBy("this")
   private @Nullable Retry retry;
 
-  @GuardedBy("this")
-  private boolean isNextCallEarly;
+  /** See the table above. */
+  private enum State {
+    ON_SCHEDULE,
+    NEXT_CALL_EARLY,
+    RETRYING,
+    REPORTED
+  }
 
   /** The attempts of a call since its first failure. Guarded by the timer. */
   private static final class Retry {
@@ -87,7 +100,6 @@ final class JobTimer {
     @Nullable LockException failure;
     long deadlineNanos;
     long pauseMillis = FIRST_PAUSE_MILLIS;
-    boolean isReported;
 
     Retry(Job job, JobTick tick) {
       this.tick = tick;
@@ -134,9 +146,7 @@ final class JobTimer {
     }
     if (isRegular && job.isRedisAway()) {
       // Otherwise each job would block the scheduler's thread for a request timeout.
-      synchronized (this) {
-        retry = new Retry(job, tick);
-      }
+      beginRetry(job, tick);
       read(follow(step -> {}), job, null);
       return null;
     }
@@ -151,15 +161,9 @@ final class JobTimer {
       }
       return null;
     }
-    Retry ended;
-    synchronized (this) {
-      ended = retry;
-      retry = null;
-      isNextCallEarly =
-          !isRegular
-              && attempt.decision() == Decision.NOT_DUE
-              && tick.schedule() instanceof Interval;
-    }
+    boolean isNextCallEarly =
+        !isRegular && attempt.decision() == Decision.NOT_DUE && tick.schedule() instanceof Interval;
+    Retry ended = endRetry(isNextCallEarly ? State.NEXT_CALL_EARLY : State.ON_SCHEDULE);
     if (attempt.decision() == Decision.TOO_LATE) {
       report(job, ended);
     }
@@ -172,8 +176,10 @@ final class JobTimer {
 
   /** Returns true at most once for a follow-up, so that the job goes on if a scheduler drops it. */
   private synchronized boolean takeEarlyCall() {
-    boolean isEarly = isNextCallEarly && retry == null;
-    isNextCallEarly = false;
+    boolean isEarly = state == State.NEXT_CALL_EARLY;
+    if (isEarly) {
+      state = State.ON_SCHEDULE;
+    }
     return isEarly;
   }
 
@@ -191,8 +197,8 @@ final class JobTimer {
         }
         ended = retry;
       } else if (retry != null && pending != null) {
-        if (retry.isReported) {
-          retry.isReported = false;
+        if (state == State.REPORTED) {
+          state = State.RETRYING;
           retry.deadlineNanos = job.nanoTime() + tick.retryTime().toNanos();
         }
         if (tick.schedule() instanceof Cron) {
@@ -202,7 +208,7 @@ final class JobTimer {
       }
       dropped = pending;
       pending = null;
-      retry = null;
+      endRetry(State.ON_SCHEDULE);
     }
     if (dropped != null) {
       dropped.cancel(/* mayInterrupt= */ false);
@@ -242,6 +248,20 @@ final class JobTimer {
 
   // ---- retries
 
+  private synchronized Retry beginRetry(Job job, JobTick tick) {
+    state = State.RETRYING;
+    retry = new Retry(job, tick);
+    return retry;
+  }
+
+  /** Enters a state without a retry. Returns the retry that has ended, if any. */
+  private synchronized @Nullable Retry endRetry(State next) {
+    Retry ended = retry;
+    retry = null;
+    state = next;
+    return ended;
+  }
+
   /**
    * Reports the failure when the retry time is over. A cron call ends there. A rate or delay is
    * still due, and its next regular call may be a day away, so it goes on. A refusal by Redis is
@@ -253,27 +273,31 @@ final class JobTimer {
     boolean isNewRefusal;
     long pauseMillis;
     long longestMillis = Math.max(LONGEST_PAUSE_MILLIS, tick.checkMillis() / 2);
-    Retry state;
+    Retry current;
     synchronized (this) {
-      state = retry == null ? new Retry(job, tick) : retry;
-      state.tick =
+      current = retry == null ? beginRetry(job, tick) : retry;
+      current.tick =
           tick.lateBecause(
               failure instanceof LockTimeoutException ? Late.LOCKED : Late.UNAVAILABLE);
       isNewRefusal =
-          Job.isPermanent(failure) && (state.failure == null || !Job.isPermanent(state.failure));
-      state.failure = failure;
-      isOver = !state.isReported && job.nanoTime() - state.deadlineNanos >= 0;
+          Job.isPermanent(failure)
+              && (current.failure == null || !Job.isPermanent(current.failure));
+      current.failure = failure;
+      isOver = state == State.RETRYING && job.nanoTime() - current.deadlineNanos >= 0;
       isLast = isOver && tick.schedule() instanceof Cron;
-      state.isReported |= isOver;
+      if (isLast) {
+        endRetry(State.ON_SCHEDULE);
+      } else if (isOver) {
+        state = State.REPORTED;
+      }
       pauseMillis =
-          state.isReported
+          state == State.REPORTED
               ? Math.min(SLOW_PAUSE_MILLIS, tick.retryTime().toMillis() / 2)
-              : state.pauseMillis;
-      state.pauseMillis = Math.min(2 * state.pauseMillis, longestMillis);
-      retry = isLast ? null : state;
+              : current.pauseMillis;
+      current.pauseMillis = Math.min(2 * current.pauseMillis, longestMillis);
     }
     if (isOver || isNewRefusal) {
-      report(job, state);
+      report(job, current);
     }
     if (isLast) {
       checkSoon(job, tick);
@@ -283,17 +307,17 @@ final class JobTimer {
   }
 
   /** Reports the last failure in a task, so that it reaches the scheduler's error handler. */
-  private void report(Job job, @Nullable Retry state) {
+  private void report(Job job, @Nullable Retry failed) {
     LockException failure;
     JobTick tick;
     synchronized (this) {
-      if (state == null || state.failure == null) {
+      if (failed == null || failed.failure == null) {
         return;
       }
-      failure = state.failure;
-      tick = state.tick;
+      failure = failed.failure;
+      tick = failed.tick;
     }
-    long millis = TimeUnit.NANOSECONDS.toMillis(job.nanoTime() - state.beginNanos);
+    long millis = TimeUnit.NANOSECONDS.toMillis(job.nanoTime() - failed.beginNanos);
     Duration time = tick.catchUp().isOn() ? Duration.ofMillis(millis) : tick.retryTime();
     newStep(step -> job.giveUp(failure, tick, time)).schedule(0);
   }
