@@ -34,11 +34,12 @@ import org.springframework.beans.factory.config.EmbeddedValueResolver;
 import org.springframework.boot.ApplicationArguments;
 import org.springframework.boot.availability.AvailabilityChangeEvent;
 import org.springframework.boot.availability.ReadinessState;
-import org.springframework.context.ApplicationListener;
+import org.springframework.context.ApplicationEvent;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.event.ApplicationContextEvent;
 import org.springframework.context.event.ContextClosedEvent;
 import org.springframework.context.event.ContextRefreshedEvent;
+import org.springframework.context.event.SmartApplicationListener;
 import org.springframework.scheduling.TaskScheduler;
 import org.springframework.scheduling.annotation.SchedulingConfigurer;
 import org.springframework.scheduling.config.ScheduledTaskRegistrar;
@@ -48,8 +49,7 @@ import org.springframework.scheduling.config.ScheduledTaskRegistrar;
  * startup or when their bean is created, connects them with Spring's scheduler, and reports their
  * last runs. An application without jobs keeps its scheduler untouched. Thread-safe.
  */
-public final class DistributedJobs
-    implements SchedulingConfigurer, ApplicationListener<ApplicationContextEvent> {
+public final class DistributedJobs implements SchedulingConfigurer, SmartApplicationListener {
 
   private static final Logger LOG = LoggerFactory.getLogger(DistributedJob.class.getName());
 
@@ -258,32 +258,29 @@ public final class DistributedJobs
   }
 
   @Override
-  public void onApplicationEvent(ApplicationContextEvent event) {
-    if (!(event.getApplicationContext() instanceof ConfigurableApplicationContext context)
-        || !isOwnContext(context)) {
+  public boolean supportsEventType(Class<? extends ApplicationEvent> type) {
+    return ApplicationContextEvent.class.isAssignableFrom(type)
+        || AvailabilityChangeEvent.class.isAssignableFrom(type);
+  }
+
+  @Override
+  public void onApplicationEvent(ApplicationEvent event) {
+    if (!isOwnContext(event.getSource())) {
       return;
     }
     if (event instanceof ContextClosedEvent) {
       schedulers.forEach(JobScheduler::close);
-    } else if (event instanceof ContextRefreshedEvent && !registrars.isEmpty()) {
+    } else if (event instanceof ContextRefreshedEvent) {
       jobs.values().stream()
-          .filter(job -> job.isEnabled() && job.bean() != null)
+          .filter(job -> !registrars.isEmpty() && job.isEnabled() && job.bean() != null)
           .forEach(this::checkScheduled);
       // Only a SpringApplication has this bean. It becomes ready after its runners.
       if (beans.getBeanNamesForType(ApplicationArguments.class, false, false).length == 0) {
         ready.complete(null);
-      } else {
-        context.addApplicationListener(new ReadinessListener());
       }
-    }
-  }
-
-  private final class ReadinessListener implements ApplicationListener<AvailabilityChangeEvent<?>> {
-    @Override
-    public void onApplicationEvent(AvailabilityChangeEvent<?> event) {
-      if (event.getState() == ReadinessState.ACCEPTING_TRAFFIC && isOwnContext(event.getSource())) {
-        ready.complete(null);
-      }
+    } else if (event instanceof AvailabilityChangeEvent<?> change
+        && change.getState() == ReadinessState.ACCEPTING_TRAFFIC) {
+      ready.complete(null);
     }
   }
 

@@ -15,6 +15,8 @@ import io.holdfast.lock.spring.internal.job.JobReport.Result;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -27,6 +29,7 @@ import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.context.ApplicationContextInitializer;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.event.SimpleApplicationEventMulticaster;
 import org.springframework.context.support.GenericApplicationContext;
 import org.springframework.scheduling.TaskScheduler;
 import org.springframework.scheduling.annotation.Scheduled;
@@ -102,13 +105,37 @@ class JobCatchUpTest extends VirtualJobs {
   @Test
   void missedRun_waitsForTheRunnersOfASpringApplication() {
     missARun();
+
+    assertLateRunInASpringApplication(
+        context ->
+            context.registerBean(ApplicationRunner.class, () -> arguments -> assertNoRun(context)),
+        () -> {});
+  }
+
+  @Test
+  void missedRun_runs_ifEventsAreDeliveredAsynchronously() {
+    missARun();
+    List<Runnable> deliveries = new CopyOnWriteArrayList<>();
+    SimpleApplicationEventMulticaster events = new SimpleApplicationEventMulticaster();
+    events.setTaskExecutor(deliveries::add);
+
+    assertLateRunInASpringApplication(
+        context ->
+            context.registerBean(
+                "applicationEventMulticaster",
+                SimpleApplicationEventMulticaster.class,
+                () -> events),
+        () -> deliveries.forEach(Runnable::run));
+  }
+
+  private void assertLateRunInASpringApplication(
+      Consumer<GenericApplicationContext> setup, Runnable afterStart) {
     ApplicationContextInitializer<GenericApplicationContext> beans =
         context -> {
           context.registerBean(Work.class, () -> work);
           context.registerBean(TaskScheduler.class, () -> time.create(Duration.ZERO));
-          context.registerBean(ApplicationRunner.class, () -> arguments -> assertNoRun(context));
+          setup.accept(context);
         };
-
     try (ConfigurableApplicationContext next =
         new SpringApplicationBuilder(
                 Scheduling.class,
@@ -119,6 +146,7 @@ class JobCatchUpTest extends VirtualJobs {
             .initializers(beans)
             .properties(LockFixture.longTimeouts())
             .run("--holdfast.lock.redis.uri=" + redis.uri())) {
+      afterStart.run();
       time.advanceUntil(() -> !work.runs.isEmpty());
       awaitResult(next, Result.SUCCEEDED);
     }
