@@ -172,18 +172,33 @@ public @interface DistributedJob {
    *
    * <p>A run is missed if all instances were down, Redis was unavailable, or other code held the
    * lock. One instance then starts it on the job's scheduler, and logs the scheduled time and the
-   * reason. A late run starts only when the application is ready, which is after Spring Boot's
-   * runners have returned, so a runner that never returns prevents late runs. Several missed times
-   * cause one run, for the latest time. If the job has several cron expressions, that is the latest
-   * time of one of them.
+   * reason. Several missed times cause one run, for the latest time, and the log names the skipped
+   * times. If the job has several cron expressions, that is the latest time of one of them.
+   *
+   * <p>A call that Spring has made is retried with pauses of up to 5 seconds. This time limits the
+   * retries even if it is shorter than the usual minute. Any other late run starts only when the
+   * application is ready, which is after Spring Boot's runners have returned. A runner that never
+   * returns therefore prevents those runs.
    *
    * <p>A time that passes during the previous run is skipped. It counts as missed if that run never
    * records its end, because Redis does not show when it stopped. The limit does not apply to
    * Spring's own call, which is late if the scheduler is busy or the instance's clock is late.
    *
-   * <p>A starting instance makes up nothing unless Redis has a run of the same expression in the
-   * same time zone. It also makes up nothing if a wrapper hides the {@code toString()} of the job's
-   * task. The attribute has no effect on a job's other schedules with a fixed rate or delay.
+   * <p>If Redis falls back to older data, an instance does not make up a run that it has seen
+   * started. Any other instance, such as a starting one, can repeat that run.
+   *
+   * <p>A starting instance makes up a run only if Redis has an earlier run of the same expression
+   * in the same time zone. After a run of another version of the schedule, the next time is not
+   * made up, because that version may only have moved it. The attribute has no effect on a job's
+   * other schedules with a fixed rate or delay. There are two rare limits:
+   *
+   * <ul>
+   *   <li>If a job uses one expression in two time zones, a starting instance makes up only the
+   *       times of the zone that ran last.
+   *   <li>A starting instance makes up nothing unless the {@code toString()} of the job's task
+   *       names the method. A wrapper can hide that name. The task of a {@code Mono}, {@code Flux}
+   *       or {@code suspend} job lacks it on Spring Boot 3.2.
+   * </ul>
    */
   String catchUp() default "";
 
@@ -191,7 +206,8 @@ public @interface DistributedJob {
    * Whether a run is repeated, at most once, if its instance dies or a shutdown interrupts it.
    * Requires {@link #catchUp()}, which also limits when the repetition may start. Another instance,
    * or the restarted one, repeats the run within a minute after the lock has become free, unless a
-   * later run of the job takes its place. Both instances must have this attribute.
+   * later run of the job takes its place. Both instances must have this attribute. An instance with
+   * {@code catchUp} warns once if it finds a cut-off run that it does not repeat.
    *
    * <p><b>Use it only for idempotent jobs.</b> A run that loses its lease in a pause, an outage or
    * a forced release looks like a crash, so the repetition can overlap with it. A finished run that

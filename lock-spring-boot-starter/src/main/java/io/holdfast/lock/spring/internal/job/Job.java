@@ -18,11 +18,13 @@ import io.holdfast.lock.spring.DistributedJob;
 import io.holdfast.lock.spring.internal.call.CallLease;
 import io.holdfast.lock.spring.internal.call.CallLocker;
 import io.holdfast.lock.spring.internal.call.Transactions;
+import io.holdfast.lock.spring.internal.job.JobRecord.AfterCheck;
 import io.holdfast.lock.spring.internal.job.JobRecord.Decision;
 import io.holdfast.lock.spring.internal.job.JobRecord.FollowUp;
 import io.holdfast.lock.spring.internal.job.JobReport.Result;
 import io.holdfast.lock.spring.internal.job.JobReport.Skip;
 import io.holdfast.lock.spring.internal.job.JobSchedule.Cron;
+import io.holdfast.lock.spring.internal.job.JobTick.Late;
 import io.holdfast.lock.spring.internal.method.LockOperation;
 import io.holdfast.lock.spring.internal.method.LockedMethod;
 import java.time.Duration;
@@ -122,6 +124,12 @@ final class Job {
   private volatile @Nullable Skip lastSkip;
   private final AtomicReference<@Nullable LastSuccess> lastSuccess = new AtomicReference<>();
 
+  /** The newest record of any reply. Redis may have fallen back to an older one since. */
+  private volatile JobRecord newest = JobRecord.EMPTY;
+
+  /** The schedules that code has registered, besides those of the annotations. */
+  private final Set<String> registered = ConcurrentHashMap.newKeySet();
+
   /**
    * Creates the job of a method.
    *
@@ -189,6 +197,12 @@ final class Job {
 
   boolean declares(JobSchedule schedule) {
     return schedules.contains(schedule.toString());
+  }
+
+  void onScheduled(JobSchedule schedule) {
+    if (!declares(schedule)) {
+      registered.add(schedule.toString());
+    }
   }
 
   /** Returns the latest instance of its bean; null if there has been none. */
@@ -266,6 +280,7 @@ final class Job {
     if (decision != Decision.DUE) {
       return skip(tick, first, decision);
     }
+    JobRecord before = newest;
     CallLease lease = lock(withoutWaiting(declared), transactions);
     Attempt attempt = null;
     try {
@@ -282,11 +297,7 @@ final class Job {
         endAtMaxHold(records, tick, lease.leases().get(0).lease());
       }
       if (tick.late() != null) {
-        LOG.warn(
-            "Job '{}' starts its run for {} late, because {}",
-            name,
-            Instant.ofEpochMilli(tick.scheduledMillis()),
-            tick.late().reason);
+        warnings.lateRun(tick, tick.late(), before.nextDue(tick.schedule(), siblings(tick)));
       }
     }
     return attempt;
@@ -321,7 +332,22 @@ final class Job {
   }
 
   private Decision decide(JobTick tick, JobReply reply, boolean isLocked) {
-    return JobRecord.parse(reply.record()).decide(tick, siblings(tick), now(tick, reply), isLocked);
+    long now = now(tick, reply);
+    Decision decision = JobRecord.parse(reply.record()).decide(tick, siblings(tick), now, isLocked);
+    return decision == Decision.DUE && tick.late() != null
+        ? newest.decide(tick, siblings(tick), now, /* isLocked= */ false)
+        : decision;
+  }
+
+  /** Checks for a late run, and warns of a cut-off run that this instance does not repeat. */
+  @Nullable AfterCheck check(JobTick last, JobReply reply) {
+    JobRecord stored = JobRecord.parse(reply.record());
+    JobRecord known = newest;
+    AfterCheck next = stored.check(last, siblings(last), now(last, reply), reply.locked(), known);
+    if (stored.equals(known) && (next == null || next.reason() != Late.CUT_OFF)) {
+      warnings.checkCutOff(stored.cutOffRun(last, siblings(last), reply.locked()));
+    }
+    return next;
   }
 
   private @Nullable FollowUp followUp(JobTick tick, JobReply reply, Decision decision) {
@@ -336,10 +362,11 @@ final class Job {
 
   private Set<String> siblings(JobTick tick) {
     // A single schedule has no siblings, also after a refresh of its bean has changed it.
-    List<String> all = schedules;
-    Set<String> siblings = new HashSet<>(all.size() > 1 ? all : List.of());
-    siblings.remove(tick.schedule().toString());
-    return siblings;
+    Set<String> all = new HashSet<>(tick.schedule() instanceof Cron ? registered : Set.of());
+    all.addAll(schedules);
+    boolean isSingle = all.size() <= 1;
+    all.remove(tick.schedule().toString());
+    return isSingle ? Set.of() : all;
   }
 
   private Attempt skip(JobTick tick, JobReply reply, Decision decision) {
@@ -411,7 +438,7 @@ final class Job {
     JobRecord stored = JobRecord.parse(reply.record());
     long due = stored.nextDue(first.schedule(), siblings(first));
     long now = now(first, reply);
-    long missed = stored.missedTime(first, now);
+    long missed = stored.missedTime(first, siblings(first), now);
     if (due <= first.scheduledMillis() && first.catchUp().allows(missed, now)) {
       return missed + first.catchUp().windowMillis() + 1 - now;
     }
@@ -612,7 +639,11 @@ final class Job {
         .thenApply(
             reply -> {
               isRedisAway.set(false);
-              long success = JobRecord.parse(reply.record()).lastSuccess();
+              JobRecord stored = JobRecord.parse(reply.record());
+              synchronized (this) {
+                newest = stored.orNewer(newest, reply.serverMillis());
+              }
+              long success = stored.lastSuccess();
               long age =
                   success == JobRecord.NONE ? success : Math.max(0, reply.serverMillis() - success);
               lastSuccess.updateAndGet(new LastSuccess(success, age, nanoTime())::orMoreRecent);

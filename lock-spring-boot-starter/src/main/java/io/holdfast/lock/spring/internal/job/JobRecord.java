@@ -38,6 +38,8 @@ import org.jspecify.annotations.Nullable;
  * it follows all covered times. A run is <i>cut off</i> if it is marked as repeatable, but no
  * longer works. Any end but that by a shutdown removes the mark, and a repetition has none. Clients
  * that do not know the mark never set it, and drop it when they write, so they cause no repetition.
+ * Redis can fall back to older data, so a late run must also be due by the {@linkplain #orNewer
+ * newest} record that the instance has read.
  *
  * @param runs the last run of each schedule, the latest first
  * @param covered the scheduled times of cron schedules that must not run any more
@@ -69,6 +71,15 @@ record JobRecord(List<Run> runs, List<Span> covered, long lastSuccess) {
 
   private static final String REPEATABLE = "repeatable";
 
+  /** The order in which the versions of a record are written. */
+  private static final Comparator<JobRecord> PROGRESS =
+      Comparator.comparingLong(JobRecord::coveredUntil)
+          .thenComparing(
+              JobRecord::lastRun,
+              Comparator.nullsFirst(
+                  Comparator.comparingLong(Run::start)
+                      .thenComparing(run -> run.result != Result.RUNNING)));
+
   /** Whether a call runs. */
   enum Decision {
     DUE,
@@ -93,6 +104,15 @@ record JobRecord(List<Run> runs, List<Span> covered, long lastSuccess) {
       return new FollowUp(Math.max(0, waitMillis), scheduledMillis, /* isSameCall= */ false);
     }
   }
+
+  /**
+   * What follows a check for a late run.
+   *
+   * @param waitMillis the time until then
+   * @param reason the reason for a late call; null for another check
+   * @param scheduledMillis the time that a late call stands for
+   */
+  record AfterCheck(long waitMillis, @Nullable Late reason, long scheduledMillis) {}
 
   /**
    * The scheduled times from one to the other, both included.
@@ -178,7 +198,8 @@ record JobRecord(List<Run> runs, List<Span> covered, long lastSuccess) {
     }
     if (tick.late() == Late.MISSED || tick.late() == Late.CUT_OFF) {
       // No scheduler has fired, so the record must still show the reason for the call.
-      long time = tick.late() == Late.MISSED ? missedTime(tick, now) : repeatableTime(tick);
+      long time =
+          tick.late() == Late.MISSED ? missedTime(tick, siblings, now) : repeatableTime(tick);
       return time == tick.scheduledMillis() && working(isLocked) == null
           ? Decision.DUE
           : Decision.NOT_DUE;
@@ -329,11 +350,15 @@ record JobRecord(List<Run> runs, List<Span> covered, long lastSuccess) {
       // The times of an expression that has never run were not missed.
       return covered.isEmpty() || runs.stream().noneMatch(r -> r.schedule.equals(cron.toString()))
           ? NONE
-          : cron.next(covered.stream().mapToLong(Span::to).max().orElseThrow());
+          : cron.next(coveredUntil());
     }
     Interval interval = (Interval) schedule;
     Run before = lastRunExcept(siblings);
     return before == null ? NONE : Math.max(due(before, interval), before.end);
+  }
+
+  private long coveredUntil() {
+    return covered.stream().mapToLong(Span::to).max().orElse(NONE);
   }
 
   /** Returns whether Redis's clock was set back, which must not silence the job. */
@@ -343,21 +368,67 @@ record JobRecord(List<Run> runs, List<Span> covered, long lastSuccess) {
 
   // ---- late runs
 
+  /** Returns this record, or the known one if that has changes which Redis has lost. */
+  JobRecord orNewer(JobRecord known, long now) {
+    return PROGRESS.compare(known, this) > 0 && !known.isFromTheFuture(now) ? known : this;
+  }
+
+  /**
+   * Checks for a missed or cut-off run. Returns null if the scheduler's next call is enough.
+   *
+   * @param last the timer's last call
+   * @param newest the newest record that the instance has read
+   */
+  @Nullable AfterCheck check(
+      JobTick last, Set<String> siblings, long now, boolean isLocked, JobRecord newest) {
+    if (working(isLocked) != null) {
+      return new AfterCheck(last.checkMillis(), /* reason= */ null, NONE);
+    }
+    long missed = missedTime(last, siblings, now);
+    if (last.catchUp().allows(missed, now) && missed == newest.missedTime(last, siblings, now)) {
+      return new AfterCheck(0, Late.MISSED, missed);
+    }
+    long repeatable = repeatableTime(last);
+    if (last.catchUp().allows(repeatable, now) && repeatable == newest.repeatableTime(last)) {
+      // Waits, because a run that has just reached its maxHold records that without the lock.
+      return new AfterCheck(last.checkMillis(), Late.CUT_OFF, repeatable);
+    }
+    // If this clock is ahead, the scheduler will not fire for the next time.
+    long untilNext = last.schedule().periodMillis(now);
+    return now + untilNext <= last.clock().millis()
+        ? new AfterCheck(untilNext + last.checkMillis(), /* reason= */ null, NONE)
+        : null;
+  }
+
   /** Returns the latest scheduled time if it was missed; else {@link #NONE}. */
-  long missedTime(JobTick tick, long now) {
-    return tick.schedule() instanceof Cron cron
-            && runs.stream().anyMatch(run -> timeOf(run, cron) != NONE)
-            && !covered.isEmpty()
-            && nextDue(cron, Set.of()) <= now
-        ? cron.last(now)
-        : NONE;
+  long missedTime(JobTick tick, Set<String> siblings, long now) {
+    Run before = lastRunExcept(siblings);
+    if (before == null
+        || covered.isEmpty()
+        || !(tick.schedule() instanceof Cron cron)
+        || runs.stream().allMatch(run -> timeOf(run, cron) == NONE)) {
+      return NONE;
+    }
+    // A deployment may have moved the next time, so a run of another version stands for it.
+    boolean isMoved = timeOf(before, cron) == NONE && now < cron.next(cron.next(before.start));
+    return !isMoved && cron.next(coveredUntil()) <= now ? cron.last(now) : NONE;
+  }
+
+  /** Returns the last run of the schedule if it was cut off on another instance; else null. */
+  @Nullable Run cutOffRun(JobTick tick, Set<String> siblings, boolean isLocked) {
+    Run run = lastRunExcept(siblings);
+    return run != null
+            && (run.result == Result.CUT_OFF || (run.result == Result.RUNNING && !isLocked))
+            && !tick.hasOriginOf(run.timer)
+        ? run
+        : null;
   }
 
   /**
    * Returns the scheduled time of the last run if it is repeatable; else {@link #NONE}. An instance
    * does not repeat its own run, which has only lost its lease or its connection.
    */
-  long repeatableTime(JobTick tick) {
+  private long repeatableTime(JobTick tick) {
     Run last = lastRun();
     return tick.catchUp().repeatIfCutOff()
             && last != null

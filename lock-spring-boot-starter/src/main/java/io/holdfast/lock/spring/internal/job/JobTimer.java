@@ -9,6 +9,7 @@ import io.holdfast.lock.spi.JobReply;
 import io.holdfast.lock.spring.internal.call.CallLease;
 import io.holdfast.lock.spring.internal.call.Transactions;
 import io.holdfast.lock.spring.internal.job.FollowUpScheduler.Task;
+import io.holdfast.lock.spring.internal.job.JobRecord.AfterCheck;
 import io.holdfast.lock.spring.internal.job.JobRecord.Decision;
 import io.holdfast.lock.spring.internal.job.JobRecord.FollowUp;
 import io.holdfast.lock.spring.internal.job.JobReport.Skip;
@@ -349,12 +350,7 @@ final class JobTimer {
         && job.isDue(tick, reply)) {
       retry(job, tick, last);
     } else {
-      Task call = follow(next -> callIfPending(next, null));
-      if (tick.late() == null || (reply != null && !job.isDue(tick, reply))) {
-        call.scheduleCall(tick.schedule(), 0);
-      } else {
-        job.whenReady(() -> call.scheduleCall(tick.schedule(), 0));
-      }
+      follow(next -> callIfPending(next, null)).scheduleCall(tick.schedule(), 0);
     }
   }
 
@@ -378,26 +374,17 @@ final class JobTimer {
   }
 
   private void onCheck(Job job, JobTick last, JobReply reply) {
-    JobRecord stored = JobRecord.parse(reply.record());
-    long now = Job.now(last, reply);
-    long missed = stored.missedTime(last, now);
-    long repeatable = stored.repeatableTime(last);
-    long untilNext = last.schedule().periodMillis(now);
-    if (stored.working(reply.locked()) != null) {
-      checkSoon(job, last);
-    } else if (last.catchUp().allows(missed, now)) {
-      planLate(last, missed, Late.MISSED, 0);
-    } else if (last.catchUp().allows(repeatable, now)) {
-      // Waits, because a run that has just reached its maxHold records that without the lock.
-      planLate(last, repeatable, Late.CUT_OFF, last.checkMillis());
-    } else if (now + untilNext <= last.clock().millis()) {
-      // This clock is ahead, so the scheduler will not fire for the next time.
-      check(job, last, untilNext + last.checkMillis());
+    AfterCheck next = job.check(last, reply);
+    if (next != null && next.reason() != null) {
+      planLate(last, next);
+    } else if (next != null) {
+      check(job, last, next.waitMillis());
     }
   }
 
-  private void planLate(JobTick after, long time, Late reason, long waitMillis) {
-    JobTick tick = after.followUp(calls.incrementAndGet(), time).lateBecause(reason);
+  private void planLate(JobTick after, AfterCheck late) {
+    JobTick tick =
+        after.followUp(calls.incrementAndGet(), late.scheduledMillis()).lateBecause(late.reason());
     Task call;
     synchronized (this) {
       if (retry != null) {
@@ -405,7 +392,7 @@ final class JobTimer {
       }
       call = follow(step -> callIfPending(step, tick));
     }
-    call.scheduleCall(tick.schedule(), waitMillis);
+    call.scheduleCall(tick.schedule(), late.waitMillis());
   }
 
   // ---- the start and the end
@@ -420,6 +407,7 @@ final class JobTimer {
     regular = future;
     JobTick first = new JobTick(id, 0, schedule, clock.millis(), clock);
     for (Job job : task.jobs()) {
+      job.onScheduled(schedule);
       // A task without a name gets no extra call until a regular call has shown whose task it is.
       JobTick ofJob = task.isNamed() ? first.with(job.catchUp()) : first;
       checkAtStart(job, ofJob, 0);

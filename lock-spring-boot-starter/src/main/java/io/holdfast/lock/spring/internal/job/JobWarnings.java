@@ -5,9 +5,11 @@ import io.holdfast.lock.spring.DistributedJob;
 import io.holdfast.lock.spring.internal.job.JobRecord.Run;
 import io.holdfast.lock.spring.internal.job.JobSchedule.Cron;
 import io.holdfast.lock.spring.internal.job.JobSchedule.Interval;
+import io.holdfast.lock.spring.internal.job.JobTick.Late;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -31,6 +33,7 @@ final class JobWarnings {
 
   private final String job;
   private final AtomicBoolean hasWarnedOfClock = new AtomicBoolean();
+  private final AtomicLong lastCutOffStart = new AtomicLong(JobRecord.NONE);
 
   @GuardedBy("this")
   private long warnedOf = JobRecord.NONE;
@@ -145,6 +148,40 @@ final class JobWarnings {
           CATCH_UP);
     }
     return Math.max(0, waitMillis);
+  }
+
+  /**
+   * Reports the start of a late run, and the earlier times that it leaves out.
+   *
+   * @param due the first time without a run, or {@link JobRecord#NONE}
+   */
+  void lateRun(JobTick tick, Late late, long due) {
+    String skipped = "";
+    if (due != JobRecord.NONE && due < tick.scheduledMillis()) {
+      Instant first = Instant.ofEpochMilli(due);
+      Instant last =
+          Instant.ofEpochMilli(((Cron) tick.schedule()).last(tick.scheduledMillis() - 1));
+      skipped =
+          first.equals(last)
+              ? ". The run for %s is skipped".formatted(first)
+              : ". The runs from %s to %s are skipped".formatted(first, last);
+    }
+    Instant time = Instant.ofEpochMilli(tick.scheduledMillis());
+    LOG.warn("Job '{}' starts its run for {} late, because {}{}", job, time, late.reason, skipped);
+  }
+
+  /** Warns once of a run of a cron schedule that was cut off, if there is one. */
+  void checkCutOff(@Nullable Run run) {
+    if (run != null
+        && run.atStart() != null
+        && lastCutOffStart.getAndAccumulate(run.start(), Math::max) < run.start()) {
+      LOG.warn(
+          "The run of job '{}' for {} on {} was cut off, and this instance does not repeat it."
+              + " Check whether its work is complete",
+          job,
+          Instant.ofEpochMilli(run.atStart().from()),
+          run.instance());
+    }
   }
 
   /** A cron time has passed only if both clocks say so, because either may be wrong. */

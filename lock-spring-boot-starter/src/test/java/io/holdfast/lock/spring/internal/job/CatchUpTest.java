@@ -25,6 +25,8 @@ class CatchUpTest extends JobFixture {
   private static final long HOUR = 60 * MINUTE;
   private static final long LEASE = 30 * SECOND;
   private static final Cron HOURLY = new Cron(new CronTrigger("0 0 * * * *"), ZoneOffset.UTC);
+  private static final Cron MOVED = new Cron(new CronTrigger("0 50 * * * *"), ZoneOffset.UTC);
+  private static final String NOT_REPEATED = "was cut off, and this instance does not repeat it";
 
   CatchUpTest() {
     catchUp = new CatchUp(30 * MINUTE, /* repeatIfCutOff= */ true);
@@ -66,7 +68,7 @@ class CatchUpTest extends JobFixture {
     assertThat(lines(output, "Job 'job'"))
         .singleElement()
         .asString()
-        .contains("for 2026-06-01T14:00:00Z late, because no instance started it");
+        .endsWith("for 2026-06-01T14:00:00Z late, because no instance started it in time");
   }
 
   @ParameterizedTest
@@ -104,6 +106,65 @@ class CatchUpTest extends JobFixture {
 
     assertThat(runs).containsExactly(250 * MINUTE);
     assertThat(lines(output, "Job 'job'")).singleElement().asString().contains("T16:00:00Z");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "190, The run for 2026-06-01T14:00:00Z is skipped",
+    "310, The runs from 2026-06-01T14:00:00Z to 2026-06-01T16:00:00Z are skipped"
+  })
+  void lateRun_namesTheSkippedTimes(long minute, String skipped, CapturedOutput output) {
+    downUntil(minute * MINUTE);
+
+    start(HOURLY);
+    advanceTo(now() + 40 * MINUTE);
+
+    assertThat(lines(output, "Job 'job'")).singleElement().asString().endsWith(skipped);
+  }
+
+  /** Leaves runs of the usual expression at 13:00, and of another one at 13:50. */
+  private void movedAndDownUntil(long millis) {
+    downUntil(70 * MINUTE);
+    Instance moved = start(MOVED);
+    advanceTo(110 * MINUTE);
+    moved.stop();
+    runs.clear();
+    advanceTo(millis);
+  }
+
+  @Test
+  void expressionThatIsRolledBack_doesNotMakeUpTheTimeThatWasMoved() {
+    movedAndDownUntil(130 * MINUTE);
+
+    start(HOURLY);
+    advanceTo(3 * HOUR);
+
+    assertThat(runs).containsExactly(3 * HOUR);
+  }
+
+  @Test
+  void expressionThatIsRolledBack_makesUpALaterTime() {
+    movedAndDownUntil(190 * MINUTE);
+
+    start(HOURLY);
+    advanceTo(239 * MINUTE);
+
+    assertThat(runs).containsExactly(190 * MINUTE);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void missedTime_afterARunOfTheJobsOtherExpression_runs(boolean isRegisteredInCode) {
+    movedAndDownUntil(130 * MINUTE);
+
+    if (isRegisteredInCode) {
+      start(HOURLY).schedule(MOVED, Duration.ZERO);
+    } else {
+      start(HOURLY, MOVED);
+    }
+    advanceTo(169 * MINUTE);
+
+    assertThat(runs).containsExactly(130 * MINUTE);
   }
 
   @Test
@@ -175,18 +236,16 @@ class CatchUpTest extends JobFixture {
   }
 
   @Test
-  void dueCall_afterAnOutage_waitsUntilTheApplicationIsReady() {
+  void dueCall_afterAnOutage_doesNotWaitUntilTheApplicationIsReady() {
     ready = new CompletableFuture<>();
     outage = away;
     start(HOURLY);
     advanceTo(70 * MINUTE);
-    outage = null;
-    advanceTo(80 * MINUTE);
 
-    ready.complete(null);
+    outage = null;
     advanceTo(119 * MINUTE);
 
-    assertThat(runs).containsExactly(80 * MINUTE);
+    assertOneRunSoonAfter(70 * MINUTE);
   }
 
   @Test
@@ -339,6 +398,7 @@ class CatchUpTest extends JobFixture {
 
     assertThat(runs).hasSize(2);
     assertThat(lines(output, "T13:00:00Z late, because the first attempt was cut off")).hasSize(1);
+    assertThat(lines(output, NOT_REPEATED)).isEmpty();
   }
 
   @Test
@@ -491,6 +551,109 @@ class CatchUpTest extends JobFixture {
     assertThat(runs).hasSize(1);
     start(HOURLY);
     advanceTo(71 * MINUTE);
+
+    assertThat(runs).hasSize(2);
+  }
+
+  @Test
+  void repetitionThatIsCutOffToo_isReportedOnceByTheNextInstance(CapturedOutput output) {
+    for (long minute : new long[] {61, 63}) {
+      CompletableFuture<Void> end = slowRun();
+      Instance instance = start(HOURLY);
+      advanceTo(minute * MINUTE);
+      instance.stop();
+      end.completeExceptionally(new InterruptedException());
+    }
+
+    start(HOURLY);
+    advanceTo(119 * MINUTE);
+
+    assertThat(runs).hasSize(2);
+    assertThat(lines(output, NOT_REPEATED))
+        .singleElement()
+        .asString()
+        .contains("for 2026-06-01T13:00:00Z on instance-2");
+  }
+
+  /** The next instance starts within the window, after it, and in the next window. */
+  @ParameterizedTest
+  @ValueSource(longs = {131, 170, 190})
+  void lateRunOfAProcessThatExits_isReportedOnce(long minute, CapturedOutput output) {
+    catchUp = new CatchUp(30 * MINUTE, false);
+    downUntil(130 * MINUTE);
+    CompletableFuture<Void> unused = slowRun();
+    Instance shortLived = start(HOURLY);
+    advanceTo(131 * MINUTE);
+    shortLived.kill();
+    advanceTo(minute * MINUTE);
+
+    start(HOURLY, MOVED);
+    advanceTo(4 * HOUR);
+
+    assertThat(lines(output, NOT_REPEATED)).singleElement().asString().contains("T14:00:00Z");
+  }
+
+  // ---- Redis falls back to older data
+
+  @Test
+  void olderData_duringARun_causesNoSecondRun() {
+    downUntil(110 * MINUTE);
+    String snapshot = stored;
+    work = CompletableFuture::new;
+    start(HOURLY);
+    start(HOURLY);
+    advanceTo(125 * MINUTE);
+
+    restore(snapshot);
+    advanceTo(3 * HOUR);
+
+    assertThat(runs).containsExactly(2 * HOUR, 3 * HOUR);
+  }
+
+  @Test
+  void olderData_thatLacksAnEndWhichTheInstanceHasSeen_isNoCutOff(CapturedOutput output) {
+    CompletableFuture<Void> end = slowRun();
+    advanceTo(MINUTE);
+    start(HOURLY);
+    new Instance(Duration.ofSeconds(-5), HOURLY);
+    advanceTo(HOUR);
+    String snapshot = stored;
+    end.complete(null);
+    advanceTo(HOUR + 5 * SECOND);
+
+    restore(snapshot);
+    advanceTo(119 * MINUTE);
+
+    assertThat(runs).hasSize(1);
+    assertThat(lines(output, NOT_REPEATED)).isEmpty();
+  }
+
+  @Test
+  void olderData_afterAnOutage_endsTheRetryOfATimeThatTheInstanceHasSeenStarted() {
+    advanceTo(MINUTE);
+    start(HOURLY);
+    Instance behind = new Instance(Duration.ofSeconds(-5), HOURLY);
+    advanceTo(HOUR);
+    behind.report();
+    outage = away;
+    advanceTo(70 * MINUTE);
+
+    restore("");
+    outage = null;
+    advanceTo(119 * MINUTE);
+
+    assertThat(runs).hasSize(1);
+  }
+
+  @Test
+  void recordFromBeforeRedissClockWasSetBack_preventsNoLateRun() {
+    long future = BEGIN.toEpochMilli() + 1_000 * HOUR;
+    JobTick tick = new JobTick("a", 1, HOURLY, future, () -> BEGIN);
+    stored = JobRecord.EMPTY.started(tick, "pod", future).format();
+    work = CompletableFuture::new;
+
+    runningBesideAnother().kill();
+    advanceTo(70 * MINUTE);
 
     assertThat(runs).hasSize(2);
   }

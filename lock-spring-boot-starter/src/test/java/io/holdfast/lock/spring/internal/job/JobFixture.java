@@ -32,6 +32,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -95,6 +96,9 @@ abstract class JobFixture {
   /** Runs before the record is written. An outage that it begins loses only the reply. */
   Runnable beforeUpdate = () -> {};
 
+  /** Receives each reply that reaches an instance. */
+  Consumer<JobReply> onReply = reply -> {};
+
   /** Replies wait for it. */
   CompletableFuture<?> network = CompletableFuture.completedFuture(null);
 
@@ -106,6 +110,12 @@ abstract class JobFixture {
 
   void advanceTo(long millis) {
     time.advance(Duration.ofMillis(millis - now()));
+  }
+
+  /** Lets Redis fall back to a snapshot with this record, in which the lock has expired. */
+  void restore(String snapshot) {
+    stored = snapshot;
+    locks.delete("job");
   }
 
   Instance start(JobSchedule... schedules) {
@@ -148,7 +158,11 @@ abstract class JobFixture {
     }
     JobReply reply =
         new JobReply(stored, BEGIN.toEpochMilli() + now(), locks.isHeld("job"), client);
-    return outage == null ? network.thenApply(up -> reply) : CompletableFuture.failedFuture(outage);
+    if (outage != null) {
+      return CompletableFuture.failedFuture(outage);
+    }
+    onReply.accept(reply);
+    return network.thenApply(up -> reply);
   }
 
   class Service {
@@ -198,22 +212,26 @@ abstract class JobFixture {
       job.update(operation, List.of(schedules), catchUp, bean);
       interceptor.addJob(operation.method(), job.calls());
       for (JobSchedule schedule : schedules) {
-        future = schedule(new ScheduledMethodRunnable(bean, method), schedule, skew);
+        schedule(schedule, skew);
       }
     }
 
-    private Future<?> schedule(Runnable task, JobSchedule schedule, Duration skew) {
+    /** Adds a schedule. One that the constructor has not received is registered in code. */
+    void schedule(JobSchedule schedule, Duration skew) {
+      Runnable task = new ScheduledMethodRunnable(job.bean(), job.method().method());
       ConcurrentTaskScheduler springs = new ConcurrentTaskScheduler(executor);
       InstantSource clock = () -> BEGIN.plusMillis(now()).plus(skew);
       springs.setClock(clock.withZone(ZoneOffset.UTC));
       springs.setErrorHandler(errors::add);
       JobScheduler scheduler = new JobScheduler(springs, List.of(job));
       if (schedule instanceof Interval interval) {
-        return interval.isDelay()
-            ? scheduler.scheduleWithFixedDelay(task, interval.period())
-            : scheduler.scheduleAtFixedRate(task, interval.period());
+        future =
+            interval.isDelay()
+                ? scheduler.scheduleWithFixedDelay(task, interval.period())
+                : scheduler.scheduleAtFixedRate(task, interval.period());
+      } else {
+        future = scheduler.schedule(task, ((Cron) schedule).trigger());
       }
-      return scheduler.schedule(task, ((Cron) schedule).trigger());
     }
 
     /** Adds the job's record to the backend, which has only locks. */
