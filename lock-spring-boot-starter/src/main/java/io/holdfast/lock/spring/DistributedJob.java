@@ -22,7 +22,7 @@ import org.springframework.core.annotation.AliasFor;
  * fixedRate} and {@code fixedDelay}, the period counts from the last run of any instance, and an
  * instance whose schedule fires too early tries again when the run is due. Missed runs are skipped
  * unless {@link #catchUp()} is set, and a run that was interrupted by a crash is repeated only with
- * {@link #repeatIfCutOff()}.
+ * {@link #repeatIfCutOff()}. {@link CurrentJob#scheduledTime()} returns the time that a run is for.
  *
  * <p>A run holds the job's lock as a method with {@link DistributedLock} does, so runs do not
  * overlap. A direct call waits for that lock, runs, and does not count as a run of the schedule. If

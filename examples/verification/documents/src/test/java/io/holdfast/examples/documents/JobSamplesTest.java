@@ -4,6 +4,7 @@ import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.holdfast.lock.spring.CurrentJob;
 import io.holdfast.lock.spring.DistributedJob;
 import io.holdfast.lock.spring.LockAssert;
 import io.holdfast.lock.spring.autoconfigure.LockAnnotationAutoConfiguration;
@@ -65,6 +66,10 @@ class JobSamplesTest {
       send(0);
     }
 
+    void create(Instant time) {
+      send(time.getEpochSecond());
+    }
+
     void send(long id) {
       LockAssert.assertHeld();
       sent.add(id);
@@ -84,8 +89,8 @@ class JobSamplesTest {
 
     @Scheduled(cron = "0 0 3 * * *", zone = "UTC")
     @DistributedJob(name = "invoices", catchUp = "6h", repeatIfCutOff = true)
-    public void sendInvoices() {
-      invoices.send();
+    public void createInvoices() {
+      invoices.create(CurrentJob.scheduledTime().orElseGet(Instant::now));
     }
   }
 
@@ -193,7 +198,7 @@ class JobSamplesTest {
 
   @Test
   void jobThatCatchesUp_canBeCalledByATest() {
-    start(Invoicing.class, Invoicing::new).sendInvoices();
+    start(Invoicing.class, Invoicing::new).createInvoices();
 
     assertThat(reports.sent).isNotEmpty();
   }

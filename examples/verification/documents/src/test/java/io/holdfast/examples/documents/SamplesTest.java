@@ -29,6 +29,11 @@ class SamplesTest {
       Repository.ROOT.resolve(
           "lock-spring-boot-starter/application-tests/libraries/src/test/java/io/holdfast/lock/spring/libraries");
 
+  /** The recipe for a job that commits only once, which needs PostgreSQL. */
+  private static final Path JOB_RECIPE =
+      Repository.ROOT.resolve(
+          "lock-spring-boot-starter/application-tests/fencing/src/test/java/io/holdfast/lock/spring/fencing/PostgresJobRecipeIT.java");
+
   /** The test slices of docs/spring.md. */
   private static final Path SLICES =
       Repository.ROOT.resolve("lock-spring-boot-starter/application-tests/jpa/src/test");
@@ -53,6 +58,7 @@ class SamplesTest {
         withoutSpaces(
             Repository.text(MODULE, ".java")
                 + Repository.read(RECIPES)
+                + Repository.read(JOB_RECIPE)
                 + Repository.text(SLICES, ".java")
                 + Repository.text(FRAMEWORKS, ".java")
                 + Repository.text(DUPLICATES, ".java"));

@@ -7,6 +7,7 @@ import io.holdfast.lock.spi.BlockingWait;
 import io.holdfast.lock.spring.FencingToken;
 import io.holdfast.lock.spring.HeldLock;
 import io.holdfast.lock.spring.internal.method.LockOperation;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CancellationException;
@@ -41,6 +42,7 @@ public final class CallLease {
   private final @Nullable SharedLease acquired;
   private final @Nullable CallLease outer;
   private volatile @Nullable RunEnd runEnd;
+  private volatile @Nullable Instant scheduledTime;
   private volatile @Nullable FencedCall fenced;
   private volatile @Nullable Throwable failure;
   private volatile boolean hasBegunCommit;
@@ -176,9 +178,19 @@ public final class CallLease {
     return fenced;
   }
 
-  /** Makes this call a scheduled run of a job. */
-  public void beginJobRun(RunEnd end) {
+  /** Makes this call a scheduled run of a job. Only a cron schedule has a time. */
+  public void beginJobRun(@Nullable Instant time, RunEnd end) {
+    scheduledTime = time;
     runEnd = end;
+  }
+
+  public @Nullable Instant scheduledTime() {
+    return scheduledTime;
+  }
+
+  /** Returns whether this is a scheduled run or a direct call of a job. */
+  public boolean isOfJob() {
+    return operation.method().isJob();
   }
 
   public boolean isJobRun() {

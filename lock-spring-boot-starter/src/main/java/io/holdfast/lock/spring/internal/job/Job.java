@@ -292,7 +292,9 @@ final class Job {
     }
     if (attempt.lease() != null) {
       lastSkip = null;
-      lease.beginJobRun(failure -> end(records, tick, lease, failure, onFailure));
+      lease.beginJobRun(
+          tick.schedule() instanceof Cron ? Instant.ofEpochMilli(tick.scheduledMillis()) : null,
+          failure -> end(records, tick, lease, failure, onFailure));
       if (tick.catchUp().isOn()) {
         endAtMaxHold(records, tick, lease.leases().get(0).lease());
       }

@@ -3,6 +3,7 @@ package io.holdfast.lock.spring.internal.job;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.holdfast.lock.spring.internal.call.CallLease;
 import io.holdfast.lock.spring.internal.call.Transactions;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -13,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * One execution of a timer's task, on its way through the advice of the bean to the job's lock.
  * Marks the thread meanwhile. Thread-safe.
  */
-final class TimerCall {
+public final class TimerCall {
 
   private static final ThreadLocal<@Nullable TimerCall> CURRENT = new ThreadLocal<>();
 
@@ -25,6 +26,7 @@ final class TimerCall {
   private final List<Job> candidates;
   private final AtomicBoolean isRegular;
   private final AtomicBoolean hasArrived = new AtomicBoolean();
+  private volatile @Nullable Instant scheduledTime;
 
   /** What to do if the task ends without arriving; null after its end. */
   @GuardedBy("this")
@@ -47,6 +49,12 @@ final class TimerCall {
   static @Nullable TimerCall current(Job job) {
     TimerCall call = CURRENT.get();
     return call != null && call.candidates.contains(job) ? call : null;
+  }
+
+  /** Returns the scheduled time of the run that this thread's task has started, if any. */
+  public static @Nullable Instant scheduledTime() {
+    TimerCall call = CURRENT.get();
+    return call == null ? null : call.scheduledTime;
   }
 
   /** Runs the action when this thread has left the task of a timer; at once if it is in none. */
@@ -113,7 +121,10 @@ final class TimerCall {
 
   /** Returns the lease of the run, or null to skip it. Advice that retries calls this again. */
   @Nullable CallLease start(Job job, Transactions transactions, Runnable onFailure) {
-    return timer.start(
-        job, tick.with(job.catchUp()), isRegular.getAndSet(false), transactions, onFailure);
+    CallLease lease =
+        timer.start(
+            job, tick.with(job.catchUp()), isRegular.getAndSet(false), transactions, onFailure);
+    scheduledTime = lease == null ? null : lease.scheduledTime();
+    return lease;
   }
 }

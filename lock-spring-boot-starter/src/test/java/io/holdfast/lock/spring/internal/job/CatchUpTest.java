@@ -4,12 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.lock.Lease;
 import io.holdfast.lock.LockUnavailableException;
+import io.holdfast.lock.spring.CurrentJob;
 import io.holdfast.lock.spring.internal.job.JobReport.Result;
 import io.holdfast.lock.spring.internal.job.JobReport.Skip;
 import io.holdfast.lock.spring.internal.job.JobSchedule.Cron;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
@@ -399,6 +403,25 @@ class CatchUpTest extends JobFixture {
     assertThat(runs).hasSize(2);
     assertThat(lines(output, "T13:00:00Z late, because the first attempt was cut off")).hasSize(1);
     assertThat(lines(output, NOT_REPEATED)).isEmpty();
+  }
+
+  @Test
+  void lateRun_andItsRepetition_readTheSameScheduledTime() {
+    downUntil(130 * MINUTE);
+    List<Instant> times = new ArrayList<>();
+    work =
+        () -> {
+          CurrentJob.scheduledTime().ifPresent(times::add);
+          return new CompletableFuture<>();
+        };
+    Instance first = start(HOURLY);
+    advanceTo(131 * MINUTE);
+
+    first.kill();
+    start(HOURLY);
+    advanceTo(133 * MINUTE);
+
+    assertThat(times).hasSize(2).containsOnly(BEGIN.plusMillis(2 * HOUR));
   }
 
   @Test

@@ -3,6 +3,7 @@ package io.holdfast.lock.spring.internal.job;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.lock.spi.JobReply;
+import io.holdfast.lock.spring.CurrentJob;
 import io.holdfast.lock.spring.internal.job.JobReport.Result;
 import io.holdfast.lock.spring.internal.job.JobSchedule.Cron;
 import java.time.Duration;
@@ -159,6 +160,7 @@ final class JobHistory extends JobFixture {
     Run run = new Run();
     run.node = node(recorded.instance());
     run.scheduled = recorded.atStart().from() - BEGIN.toEpochMilli();
+    assertThat(CurrentJob.scheduledTime()).contains(BEGIN.plusMillis(run.scheduled));
     started.add(run);
     SplittableRandom own = new SplittableRandom(seed + run.scheduled);
     after(
