@@ -4,10 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.lock.Lease;
 import io.holdfast.lock.LockUnavailableException;
+import io.holdfast.lock.spi.BackendException;
 import io.holdfast.lock.spring.internal.job.JobReport.Result;
 import io.holdfast.lock.spring.internal.job.JobReport.Skip;
 import io.holdfast.lock.spring.internal.job.JobSchedule.Cron;
 import io.holdfast.lock.spring.internal.job.JobSchedule.Interval;
+import java.net.ConnectException;
 import java.time.Duration;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
@@ -15,6 +17,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Supplier;
+import org.assertj.core.util.Throwables;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -221,6 +224,27 @@ class JobTimerTest extends JobFixture {
       assertThat(errors).hasSize(period + 1).hasOnlyElementsOfType(LockUnavailableException.class);
     }
     assertThat(instance.job.count(Skip.UNAVAILABLE)).isEqualTo(3);
+  }
+
+  @Test
+  void outage_hasAStackTraceOnlyInItsFirstReport() {
+    start(RATE);
+
+    for (long end : List.of(3 * MINUTE, 7 * MINUTE)) {
+      errors.clear();
+      outage = BackendException.transientFailure("no connection", new ConnectException());
+      advanceTo(end - 10 * SECOND);
+      outage = null;
+      advanceTo(end + 10 * SECOND);
+
+      Throwable first = errors.remove(0);
+      assertThat(first).hasRootCauseInstanceOf(ConnectException.class);
+      assertThat(errors).isNotEmpty();
+      for (Throwable later : errors) {
+        assertThat(later).hasSameClassAs(first).hasMessage(first.getMessage());
+        assertThat(Throwables.getStackTrace(later)).hasLineCount(2);
+      }
+    }
   }
 
   @ParameterizedTest
