@@ -17,17 +17,12 @@ import java.util.List;
  */
 record NodeCommands(String keyPrefix, String owner, String inbox, boolean fenced) {
 
-  private static final RedisScript VOTE =
-      RedisScript.withFencing(NodeCommands.class, "uncontended-vote.lua", "holder.lua", "vote.lua");
-
-  private static final RedisScript WITHDRAW =
-      RedisScript.withFencing(
-          NodeCommands.class, "uncontended-withdraw.lua", "holder.lua", "withdraw.lua");
+  private static final RedisScript VOTE = RedisScript.of(NodeCommands.class, "vote.lua");
+  private static final RedisScript WITHDRAW = RedisScript.of(NodeCommands.class, "withdraw.lua");
   private static final RedisScript RAISE = RedisScript.of(NodeCommands.class, "raise.lua");
-  private static final RedisScript INSPECT =
-      RedisScript.withFencing(NodeCommands.class, "holder.lua", "inspect.lua");
+  private static final RedisScript INSPECT = RedisScript.of(NodeCommands.class, "inspect.lua");
   private static final RedisScript FORCE_RELEASE =
-      RedisScript.withFencing(NodeCommands.class, "holder.lua", "force-release.lua");
+      RedisScript.of(NodeCommands.class, "force-release.lua");
   private static final RedisScript HEALTH = RedisScript.of(NodeCommands.class, "health.lua");
   private static final RedisScript RENEW = RedisScript.renewal();
   private static final String NO_WAIT = "0";

@@ -1,4 +1,4 @@
--- Functions that the scripts of a node share; prepended to each of them when it is loaded.
+-- What a node of a quorum stores for a lock.
 --
 -- The value of a lock is "<token>.<attempt>@<owner>". An acquisition retries under one token, each time with
 -- the next attempt, so that undoing an earlier attempt never removes the lock of a later one.

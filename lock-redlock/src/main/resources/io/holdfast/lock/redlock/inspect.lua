@@ -1,8 +1,11 @@
--- Reads the state of a lock on one node without changing it. Loaded after holder.lua.
+-- Reads the state of a lock on one node without changing it.
 --
 -- KEYS  1 the lock, 2 the fencing counter
 -- Returns {the fencing counter, the remaining time of the lock in ms, the digest of its value, server time in
 --         microseconds, the bytes of the holder's name}, or only the first if the lock is free on this node
+
+-- @include common/fencing.lua: microseconds
+-- @include holder.lua: digestOf, isReservation
 
 local counter = tonumber(redis.call('GET', KEYS[2]) or '0')
 local holder = redis.pcall('GET', KEYS[1])

@@ -3,12 +3,16 @@
 --
 -- KEYS  1 the lock, 2 the fencing counter
 -- ARGV  1 the value that holds the lock, 2 fencing token
--- Returns {1} if the counter has reached the token, {0} if the vote is no longer in force
+-- Returns {RAISED} if the counter has reached the token, {NOT_HELD} if the vote is no longer in force
 
-if redis.call('GET', KEYS[1]) ~= ARGV[1] then
-  return {0}
+local key, counter = KEYS[1], KEYS[2]
+local value, fencingToken = ARGV[1], ARGV[2]
+local NOT_HELD, RAISED = 0, 1
+
+if redis.call('GET', key) ~= value then
+  return {NOT_HELD}
 end
-if (tonumber(redis.call('GET', KEYS[2]) or '') or 0) < tonumber(ARGV[2]) then
-  redis.call('SET', KEYS[2], ARGV[2])
+if (tonumber(redis.call('GET', counter) or '') or 0) < tonumber(fencingToken) then
+  redis.call('SET', counter, fencingToken)
 end
-return {1}
+return {RAISED}

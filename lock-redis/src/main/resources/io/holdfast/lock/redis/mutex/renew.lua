@@ -1,86 +1,84 @@
 -- Renews many leases, each only if its value still holds the lock.
 --
--- KEYS  n locks, in a cluster all in one slot
--- ARGV  the value of each lock, then the new lease time of all in ms from now (0: unchanged);
---       or the same with all values in one argument, a line for each, which is the fastest;
---       or for each lock its value and its new lease time. A value has the prefix "~" if its client may retain the lock.
---       A lease time with the prefix ">" never shortens a lease: the request may arrive after one for a longer time
--- Returns {1} if all were renewed for the same time, else for each lock 1 renewed, 2 another client holds
---         it, 3 it does not exist, 4 it could not be read, 5 renewed, but another client has ended its retention
+-- KEYS  the locks, in a cluster all in one slot
+-- ARGV  in one of three forms:
+--   valueLines, commonLease          all values in one argument, a line for each, which is the fastest form
+--   value, value, ..., commonLease
+--   value, lease, value, lease, ...
+--   A value has the prefix "~" if its client may retain the lock. A lease time is in ms from now, and 0 changes
+--   nothing. With the prefix ">" it never shortens a lease: the request may arrive after one for a longer time.
+-- Returns {RENEWED} if all were renewed for a common lease time, else for each lock RENEWED, NOT_OWNER, GONE, FAILED or
+--         RETENTION_ENDED: see results.lua
 -- Source: compare and expire, https://redis.io/docs/latest/develop/clients/patterns/distributed-locks/
 --         "Making the algorithm more reliable: Extending the lock"
 
-local call = redis.call
-local shared = (#ARGV == 2 or #ARGV == #KEYS + 1) and ARGV[#ARGV]
+local keys = KEYS
+local valueLines = #ARGV == 2 and #keys > 1 and ARGV[1]
+local commonLease = (#ARGV == 2 or #ARGV == #keys + 1) and ARGV[#ARGV]
 
--- Redis replicates the time at which a key expires. It is faster to calculate that once than to let Redis
--- do it for each lock. The user may lack the permission. That check and the option GT exist from Redis 7.0 on.
-local extend, time = false, shared and string.match(shared, '^>(.*)$')
-if time and redis.acl_check_cmd then
-  extend = 'PEXPIRE'
-  if redis.acl_check_cmd('PEXPIREAT', KEYS[1], '1') then
-    local now = call('TIME')
-    extend, time = 'PEXPIREAT', string.format('%.0f', now[1] * 1000 + math.floor(now[2] / 1000) + time)
+-- @include common/results.lua: FAILED, GONE, NOT_OWNER, RENEWED, RETENTION_ENDED
+local call = redis.call -- Saves two lookups for each lock.
+
+-- From Redis 7.0 on, which also added acl_check_cmd, one command with the option GT extends a lease. Redis replicates
+-- the time at which a key expires. Calculating that time once is faster than letting Redis do so for each lock, but the
+-- user may lack the permission for PEXPIREAT.
+local extendCommand, extendTime
+local commonMinimum = commonLease and string.match(commonLease, '^>(.*)$')
+if commonMinimum and redis.acl_check_cmd then
+  extendCommand, extendTime = 'PEXPIRE', commonMinimum
+  if redis.acl_check_cmd('PEXPIREAT', keys[1], '1') then
+    local time = call('TIME')
+    local nowMillis = time[1] * 1000 + math.floor(time[2] / 1000)
+    extendCommand, extendTime = 'PEXPIREAT', string.format('%.0f', nowMillis + commonMinimum)
   end
 end
 
--- Always writes, so that a server that has become a replica confirms nothing.
-local function expire(key, lease)
-  if extend and call(extend, key, time, 'GT') == 1 then
+-- Writes even if the lease is long enough, so that a server that has become a replica confirms no renewal.
+local function renew(key, lease)
+  if lease == '0' or extendCommand and call(extendCommand, key, extendTime, 'GT') == 1 then
     return
   end
-  local least = string.match(lease, '^>(.*)$')
-  call('PEXPIRE', key, least and string.format('%.0f', math.max(tonumber(least), call('PTTL', key))) or lease)
+  local minimum = string.match(lease, '^>(.*)$')
+  call('PEXPIRE', key, minimum and string.format('%.0f', math.max(tonumber(minimum), call('PTTL', key))) or lease)
 end
 
-local holders = redis.pcall('MGET', unpack(KEYS)) -- Faster than one command for each.
-local ARGV = ARGV
-if #ARGV == 2 and #KEYS > 1 then
-  local exist, values = pcall(table.concat, holders, '\n')
-  if exist and values == ARGV[1] then
-    local keys = KEYS
-    for i = 1, shared ~= '0' and #keys or 0 do
-      expire(keys[i], shared)
+local holders = redis.pcall('MGET', unpack(keys))
+
+-- Case 1: one comparison shows that all values hold their locks.
+if valueLines then
+  local allExist, holderLines = pcall(table.concat, holders, '\n')
+  if allExist and holderLines == valueLines then
+    for i = 1, #keys do
+      renew(keys[i], commonLease)
     end
-    return {1}
+    return {RENEWED}
   end
-  local lines = {}
-  for value in string.gmatch(ARGV[1], '[^\n]+') do
-    lines[#lines + 1] = value
-  end
-  ARGV = lines
 end
 
-local codes = {} -- Only codes other than 1, until all are returned.
-local complete = shared
-for i, key in ipairs(KEYS) do
-  -- No value: the key does not exist, is not a string, or the user has no permission for MGET.
+-- Case 2: each lock is compared separately.
+local RETAINED = '~' -- See mutex.lua.
+local RESERVATION = '^[^.@]+%.0@$' -- A quorum reserves free locks for waiters: see holder.lua of lock-redlock.
+local nextLine = valueLines and string.gmatch(valueLines, '[^\n]+')
+local results, allRenewed = {}, true
+for i = 1, #keys do
+  local key = keys[i]
+  local value = valueLines and nextLine() or commonLease and ARGV[i] or ARGV[2 * i - 1]
+  local lease = commonLease or ARGV[2 * i]
+  -- MGET has no value if the key does not exist, is not a string, or the user has no permission for MGET.
   local holder = holders[i] or redis.pcall('GET', key)
-  local value = shared and ARGV[i] or ARGV[2 * i - 1]
-  -- The value of a lock that its client may retain has the prefix "~": see grant.lua.
-  local isHeld = holder == value or holder and holder == '~' .. value
-  if not isHeld and type(holder) == 'string' and '~' .. holder == value then
-    isHeld, complete, codes[i] = true, false, 5
-  end
-  if isHeld then
-    if (shared or ARGV[2 * i]) ~= '0' then
-      expire(key, shared or ARGV[2 * i])
-    end
+  if holder == value or holder == RETAINED .. value then
+    renew(key, lease)
+    results[i] = RENEWED
+  elseif type(holder) == 'table' then
+    results[i] = string.find(holder.err, 'WRONGTYPE', 1, true) and NOT_OWNER or FAILED
+  elseif holder and RETAINED .. holder == value then
+    renew(key, lease)
+    results[i] = RETENTION_ENDED
+  elseif holder and not string.find(holder, RESERVATION) then
+    results[i] = NOT_OWNER
   else
-    complete = false
-    if type(holder) == 'table' and not string.find(holder.err, 'WRONGTYPE', 1, true) then
-      codes[i] = 4
-    else
-      -- A quorum reserves free locks for waiters: see holder.lua of lock-redlock.
-      local reserved = type(holder) == 'string' and string.find(holder, '^[^.@]+%.0@$')
-      codes[i] = holder and not reserved and 2 or 3
-    end
+    results[i] = GONE
   end
+  allRenewed = allRenewed and results[i] == RENEWED
 end
-if complete then
-  return {1}
-end
-for i = 1, #KEYS do
-  codes[i] = codes[i] or 1
-end
-return codes
+return allRenewed and commonLease and #keys > 1 and {RENEWED} or results

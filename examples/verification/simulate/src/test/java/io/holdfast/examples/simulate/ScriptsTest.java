@@ -34,11 +34,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("ci")
 class ScriptsTest {
 
-  private static final RedisScript VOTE =
-      RedisScript.withFencing(RedLocks.class, "uncontended-vote.lua", "holder.lua", "vote.lua");
-  private static final RedisScript WITHDRAW =
-      RedisScript.withFencing(
-          RedLocks.class, "uncontended-withdraw.lua", "holder.lua", "withdraw.lua");
+  private static final RedisScript VOTE = RedisScript.of(RedLocks.class, "vote.lua");
+  private static final RedisScript WITHDRAW = RedisScript.of(RedLocks.class, "withdraw.lua");
   private static final RedisScript RAISE = RedisScript.of(RedLocks.class, "raise.lua");
   private static final RedisScript RENEW = RedisScript.renewal();
   private static final String[] KEYS = {"p:{n}", "p:{n}:waiters", "p:fence"};

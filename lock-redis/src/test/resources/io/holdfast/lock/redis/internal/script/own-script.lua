@@ -1,0 +1,2 @@
+-- @include common/fencing.lua: microseconds
+return {microseconds()}
