@@ -7,7 +7,7 @@ import org.springframework.core.type.AnnotationMetadata;
 
 /**
  * Fails the start if a component scan has registered {@link LockAutoConfiguration}. Spring then
- * ignores the order of the auto-configurations, so annotated methods would run without their locks.
+ * ignores the order of the auto-configurations, and skips those that need the lock client.
  */
 final class ComponentScanCheck implements ImportBeanDefinitionRegistrar {
 

@@ -96,13 +96,13 @@ class LookupHintsTest {
                 "Getters\\.\\w+|OptionalClasses\\.method|findMethod|findField|getMethodIfAvailable|getDeclared\\w+"))
         .filteredOn(name -> !exempt.contains(name))
         .contains("lockedFor", "getEntityKeys", "clearCache")
-        .isSubsetOf(hintedMembers());
+        .allMatch(hintedMembers()::contains);
   }
 
   @Test
   void properties_haveHints() {
     assertThat(namesPassedTo("getPropertyValue").map(name -> "get" + StringUtils.capitalize(name)))
         .contains("getCacheRegionNames")
-        .isSubsetOf(hintedMembers());
+        .allMatch(hintedMembers()::contains);
   }
 }

@@ -4,10 +4,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.holdfast.lock.Lease;
 import io.holdfast.lock.LockTimeoutException;
+import io.holdfast.lock.spring.autoconfigure.LockAnnotationAutoConfiguration;
+import io.holdfast.lock.spring.autoconfigure.LockAutoConfiguration;
 import io.holdfast.lock.spring.core.Bare;
 import io.holdfast.lock.spring.core.LockFixture;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.autoconfigure.AutoConfigurationExcludeFilter;
+import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.annotation.ComponentScan;
 import org.springframework.context.annotation.FilterType;
 
@@ -27,6 +31,7 @@ class ComponentScanTest extends LockFixture {
   static class LikeSpringBootApplication {}
 
   @ComponentScan(PACKAGES)
+  @ImportAutoConfiguration({LockAutoConfiguration.class, LockAnnotationAutoConfiguration.class})
   static class WithoutFilter {}
 
   @Test
@@ -48,7 +53,8 @@ class ComponentScanTest extends LockFixture {
 
   @Test
   void scanOfTheAutoConfigurations_failsTheStart() {
-    application()
+    new ApplicationContextRunner()
+        .withPropertyValues("holdfast.lock.redis.uri=" + redis().uri())
         .withUserConfiguration(WithoutFilter.class)
         .run(context -> assertRejected(context, "component scan", "scanBasePackages"));
   }
