@@ -24,6 +24,16 @@ class ComparisonTest {
     }
   }
 
+  @Test
+  void readme_hasTheMeasuredRatesUnderContention() {
+    String column = "acquisitions a second";
+
+    assertThat(README.text()).contains(measured("Holdfast", column) + " times a second");
+    for (String library : List.of("Redisson", "Spring Integration")) {
+      assertThat(README.text()).contains(measured(library, column) + " for " + library);
+    }
+  }
+
   private static String measured(String library, String column) {
     for (String table : BENCHMARKS.find(TABLE)) {
       List<List<String>> rows = table.lines().map(ComparisonTest::cells).toList();
