@@ -7,10 +7,8 @@ import io.holdfast.lock.redis.RedisLocks;
 import io.holdfast.server.embedded.InMemoryRedis;
 import io.holdfast.server.junit.Redis;
 import java.time.Duration;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-@Tag("ci")
 class OrderLockTest {
 
   @Test

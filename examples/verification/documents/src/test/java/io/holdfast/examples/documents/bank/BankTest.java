@@ -9,9 +9,9 @@ import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.test.context.SpringBootTest;
 
+@Tag("ci")
 @SpringBootTest(properties = "holdfast.lock.mistakes=fail")
 @AutoConfigureInMemoryLocks
-@Tag("ci")
 class BankTest {
 
   @Autowired Bank bank;
