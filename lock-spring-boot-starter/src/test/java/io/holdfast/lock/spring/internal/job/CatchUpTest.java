@@ -148,12 +148,12 @@ class CatchUpTest extends JobFixture {
 
   @Test
   void expressionThatIsRolledBack_makesUpALaterTime() {
-    movedAndDownUntil(190 * MINUTE);
+    movedAndDownUntil(3 * HOUR);
 
     start(HOURLY);
     advanceTo(239 * MINUTE);
 
-    assertThat(runs).containsExactly(190 * MINUTE);
+    assertThat(runs).containsExactly(3 * HOUR);
   }
 
   @ParameterizedTest
@@ -184,6 +184,30 @@ class CatchUpTest extends JobFixture {
     advanceTo(179 * MINUTE);
 
     assertThat(runs).containsExactly(130 * MINUTE);
+  }
+
+  /** Spring's first call is for the time after the start. */
+  @ParameterizedTest
+  @ValueSource(longs = {0, 5 * SECOND})
+  void timeAtWhichAnInstanceStartsByItsClock_runs(long skew) {
+    downUntil(2 * HOUR - skew);
+
+    new Instance(Duration.ofMillis(skew), HOURLY);
+    advanceTo(179 * MINUTE);
+
+    assertOneRunSoonAfter(2 * HOUR);
+  }
+
+  @Test
+  void pausedJob_isMadeUpWhenItResumes_evenAfterADirectCall() {
+    downUntil(125 * MINUTE);
+    ((Service) start().job.bean()).run().join();
+    advanceTo(130 * MINUTE);
+
+    start(HOURLY);
+    advanceTo(179 * MINUTE);
+
+    assertThat(runs).containsExactly(125 * MINUTE, 130 * MINUTE);
   }
 
   @Test
