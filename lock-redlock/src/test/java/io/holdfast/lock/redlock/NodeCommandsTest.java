@@ -27,7 +27,7 @@ class NodeCommandsTest {
   private static final String LOCK = "holdfast:{job}";
   private static final String WAITERS = LOCK + NodeCommands.WAITERS;
   private static final String COUNTER = "holdfast:fence";
-  private static final long LEASE = 30_000;
+  private static final long LEASE = 27_000; // Not the default, which a script must not assume.
   private static final long WAIT = 100_000;
   private static final int ALL_ATTEMPTS = Integer.MAX_VALUE;
 
@@ -83,7 +83,7 @@ class NodeCommandsTest {
   }
 
   @ParameterizedTest
-  @ValueSource(longs = {5_000, 50_000})
+  @ValueSource(longs = {LEASE - 1, LEASE + 1})
   void vote_repeated_startsANewLeaseTimeUnlessMoreIsLeft(long left) {
     vote(a, 1);
     redis.command("PEXPIRE", LOCK, Long.toString(left));
@@ -282,7 +282,7 @@ class NodeCommandsTest {
 
   @Test
   void waiters_expireWithTheLongestWait() {
-    holdWithWaiters(key("job", "b", 5_000), c, key("job", "d", 5_000));
+    holdWithWaiters(key("job", "b", 50_000), c, key("job", "d", 5_000));
 
     assertThat(redis.number("PTTL", WAITERS)).isEqualTo(WAIT - 2);
   }

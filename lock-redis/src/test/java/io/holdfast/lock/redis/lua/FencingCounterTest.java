@@ -12,7 +12,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Each grant has a token that is greater than the counter, and not less than the clock. */
+/** The token of each grant is greater than the counter, and not less than the clock. */
 @ParameterizedClass
 @EnumSource(ExclusiveKind.class)
 class FencingCounterTest extends ScriptFixture {

@@ -24,6 +24,7 @@ class LeaderTermTest extends ScriptFixture {
 
   @Test
   void leader_isTheHolder_andItsTermIsItsToken() {
+    setCounter(HIGH_TOKEN);
     long term = hold(a);
     hold(b.on("other"));
 
@@ -79,6 +80,17 @@ class LeaderTermTest extends ScriptFixture {
 
     assertThat(remaining(b)).isEqualTo(500);
     assertThat(redis.takeMessages()).containsExactly(retryTo(b));
+  }
+
+  @Test
+  void observer_givesTheNextTermToTheFirstLiveCandidate() {
+    hold(a);
+    enqueue(b, c);
+    redis.unsubscribe(b.inbox());
+    setCounter(HIGH_TOKEN);
+    advance(LEASE);
+
+    assertThat(observe(d, 0)).contains(new Leader("c", HIGH_TOKEN + 1));
   }
 
   @Test

@@ -161,6 +161,13 @@ class LeaseRenewalTest extends ScriptFixture {
   }
 
   @Test
+  void batch_ofOnlyLostLocks_renewsNone() {
+    hold(b);
+
+    assertThat(renewAll(List.of(a, a2.on("free")), 50_000, NEVER)).containsExactly(NOT_OWNER, GONE);
+  }
+
+  @Test
   void batch_forNoTime_withALostLock_leavesTheOtherLeases() {
     List<Request> leases = holdLocks(3);
     redis.command("DEL", keyOf(leases.get(0)));

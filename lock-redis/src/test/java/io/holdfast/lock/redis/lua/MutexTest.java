@@ -112,6 +112,17 @@ class MutexTest extends ScriptFixture {
   }
 
   @Test
+  void forceRelease_ofAHolderThatIsStillQueued_doesNotHandTheLockBack() {
+    hold(b);
+    enqueue(a);
+    redis.command("SET", lock, a.value());
+
+    forceRelease(null);
+
+    assertThat(holders()).isEmpty();
+  }
+
+  @Test
   void renew_ofALockThatAQuorumHasOnlyReserved_findsNoOtherHolder() {
     redis.command("SET", lock, b.token() + ".0@");
 

@@ -3,6 +3,7 @@ package io.holdfast.lock.redis.lua;
 import static io.holdfast.lock.redis.lua.Request.LEASE;
 import static io.holdfast.lock.redis.lua.Request.NAME;
 import static io.holdfast.lock.redis.lua.Request.WAIT;
+import static io.holdfast.lock.spi.Renewal.Shortening.ALWAYS;
 import static io.holdfast.lock.spi.Renewal.Shortening.NEVER;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -76,6 +77,17 @@ class OwnershipTest extends ScriptFixture {
     refused(acquire(b.withWait(0)));
     advance(2);
     granted(acquire(b.withWait(0)));
+  }
+
+  @Test
+  void acquire_afterAShortenedLeaseHasExpired_isGranted() {
+    hold(a);
+    renew(renewal(a, 5_000, ALWAYS));
+    advance(5_001);
+
+    hold(b);
+
+    assertThat(holders()).containsExactly("b");
   }
 
   @ParameterizedTest

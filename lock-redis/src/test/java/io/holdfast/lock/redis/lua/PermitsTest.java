@@ -48,6 +48,15 @@ class PermitsTest extends ScriptFixture {
   }
 
   @Test
+  void acquire_repeatedWhileMorePermitsAreFree_takesNoMore() {
+    hold(a);
+
+    hold(a);
+
+    assertThat(held()).isOne();
+  }
+
+  @Test
   void release_freesOnlyItsOwnPermits_andOnlyOnce() {
     hold(permits("a", 2));
     hold(b);
@@ -80,6 +89,18 @@ class PermitsTest extends ScriptFixture {
     assertThat(changeCapacity(5)).isEqualTo(new PermitCount(5, 5));
     assertThat(redis.takeMessages())
         .containsExactly(grantTo(b, redis.clockMicros()), grantTo(c, redis.clockMicros() + 1));
+  }
+
+  @Test
+  void raisedCapacity_givesTheNextTokenToTheFirstLiveWaiter() {
+    hold(permits("a", 3));
+    enqueue(b, c);
+    redis.unsubscribe(b.inbox());
+    setCounter(HIGH_TOKEN);
+
+    changeCapacity(4);
+
+    assertThat(redis.takeMessages()).containsExactly(grantTo(c, HIGH_TOKEN + 1));
   }
 
   @Test
@@ -189,6 +210,16 @@ class PermitsTest extends ScriptFixture {
     hold(c.withLease(5_000));
 
     assertThat(ttl(lock)).isEqualTo(LEASE);
+  }
+
+  @Test
+  void key_isExtendedForALeaseThatEndsSlightlyLater() {
+    hold(a.withLease(50_000));
+    advance(1);
+
+    hold(b.withLease(50_000));
+
+    assertThat(ttl(lock)).isEqualTo(50_000);
   }
 
   @Test

@@ -76,6 +76,18 @@ class ReadersAndWriterTest extends ScriptFixture {
   }
 
   @Test
+  void downgrade_givesTheNextTokenToTheFirstLiveReader() {
+    hold(writer);
+    enqueue(b, c);
+    redis.unsubscribe(b.inbox());
+    setCounter(HIGH_TOKEN);
+
+    downgrade();
+
+    assertThat(redis.takeMessages()).containsExactly(grantTo(c, HIGH_TOKEN + 2));
+  }
+
+  @Test
   void downgrade_letsNoWriterIn() {
     hold(writer);
     enqueue(otherWriter);

@@ -14,7 +14,7 @@ record Request(
     String name, String lockName, LockKind kind, long leaseMillis, long waitMillis, Turn turn) {
 
   static final String NAME = "job";
-  static final long LEASE = 30_000;
+  static final long LEASE = 27_000; // Not the default, which a script must not assume.
   static final long WAIT = 100_000;
 
   private static final int TOKEN_LENGTH = 22;

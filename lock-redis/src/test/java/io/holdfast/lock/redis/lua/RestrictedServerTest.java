@@ -87,6 +87,17 @@ class RestrictedServerTest extends ScriptFixture {
   }
 
   @Test
+  void lossOfLockAndQueue_isFoundByPolling() {
+    hold(a);
+    enqueue(b);
+
+    redis.command("DEL", lock, queue);
+    advance(1_000);
+
+    assertThat(listener.retries).isOne();
+  }
+
+  @Test
   void handover_isPublishedIfOnlyTimeIsMissing() {
     profile = new ServerProfile(KeyRule.DECLARED, false, true);
     redis.command("ACL", "SETUSER", "default", "+publish");

@@ -2,6 +2,7 @@ package io.holdfast.lock.redis.lua;
 
 import static io.holdfast.lock.redis.lua.Request.LEASE;
 import static io.holdfast.lock.redis.lua.Request.NAME;
+import static io.holdfast.lock.spi.Renewal.Shortening.ALWAYS;
 import static io.holdfast.lock.spi.Renewal.Shortening.NEVER;
 import static io.holdfast.lock.spi.RenewalReply.GONE;
 import static io.holdfast.lock.spi.RenewalReply.NOT_OWNER;
@@ -82,6 +83,15 @@ class RetentionTest extends ScriptFixture {
 
     assertThat(granted(acquire(retained)).retention()).isNotNull();
     assertThat(holders()).containsExactly("~a");
+  }
+
+  @Test
+  void repeatedRequest_ofAClientThatCanNoLongerRetain_endsTheRetention() {
+    hold(retained);
+
+    hold(a);
+
+    assertThat(holders()).containsExactly("a");
   }
 
   @Test
@@ -297,6 +307,19 @@ class RetentionTest extends ScriptFixture {
 
   @ParameterizedTest
   @EnumSource
+  void release_byAHolderThatIsStillQueued_doesNotHandTheLockBack(Release way) {
+    hold(b);
+    enqueue(retained, a2);
+    redis.command("ZPOPMAX", queue); // The next request becomes a late poll.
+    redis.command("SET", lock, a.value());
+
+    release(way, retained);
+
+    assertThat(holders()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @EnumSource
   void release_endsTheTrackingOfTheQueue(Release way) {
     hold(retained);
     redis.track(queue);
@@ -352,6 +375,16 @@ class RetentionTest extends ScriptFixture {
     assertThat(renew(renewal(retained, 50_000, NEVER))).containsExactly(RENEWED);
     assertThat(remaining(a)).isEqualTo(50_000);
     assertThat(retention.isEnded()).isTrue();
+  }
+
+  @Test
+  void verification_afterAnotherClientEndedTheRetention_leavesTheLease() {
+    hold(retained);
+    release(recall);
+    advance(1_000);
+
+    assertThat(renew(renewal(retained, 0, ALWAYS))).containsExactly(RENEWED);
+    assertThat(remaining(a)).isEqualTo(LEASE - 1_000);
   }
 
   @Test

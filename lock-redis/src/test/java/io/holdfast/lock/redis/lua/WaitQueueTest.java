@@ -152,6 +152,17 @@ class WaitQueueTest extends ScriptFixture {
   }
 
   @Test
+  void forceRelease_skipsADisconnectedWaiter() {
+    hold(a);
+    enqueue(b, c);
+    redis.unsubscribe(b.inbox());
+
+    forceRelease(null);
+
+    assertThat(holders()).containsExactly("c");
+  }
+
+  @Test
   void release_withOnlyDisconnectedWaiters_freesTheLock() {
     hold(a);
     enqueue(b);
