@@ -1,14 +1,16 @@
 package io.holdfast.examples.benchmarks;
 
+import io.holdfast.lock.DistributedLock;
 import io.holdfast.lock.Lease;
 import io.holdfast.lock.LockClient;
 import io.holdfast.lock.LockOptions;
 import io.holdfast.lock.redis.RedisLocks;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /** Holdfast with its defaults: a watchdog for each lease, fencing tokens, a fair queue. */
-record Holdfast(LockClient locks) implements AsyncSubject {
+record Holdfast(LockClient locks) implements AsyncSubject, KindsSubject {
 
   static Holdfast open(ServerProcess server) {
     return connect(server.uri());
@@ -34,9 +36,36 @@ record Holdfast(LockClient locks) implements AsyncSubject {
   }
 
   @Override
-  @SuppressWarnings("MustBeClosedChecker") // The caller releases it.
   public Hold acquire(String lock) throws InterruptedException {
-    Lease lease = locks.lock(lock).acquire();
+    return hold(locks.lock(lock));
+  }
+
+  @Override
+  public boolean isRefused(String lock) throws InterruptedException {
+    Optional<Lease> lease = locks.lock(lock).tryAcquire();
+    lease.ifPresent(Lease::release);
+    return lease.isEmpty();
+  }
+
+  @Override
+  public Hold read(String lock) throws InterruptedException {
+    return hold(locks.readWriteLock(lock).readLock());
+  }
+
+  @Override
+  public Hold write(String lock) throws InterruptedException {
+    return hold(locks.readWriteLock(lock).writeLock());
+  }
+
+  @Override
+  public Permits semaphore(String name, int capacity) {
+    DistributedLock permit = locks.semaphore(name, capacity).permit();
+    return () -> hold(permit);
+  }
+
+  @SuppressWarnings("MustBeClosedChecker") // The caller releases it.
+  private static Hold hold(DistributedLock lock) throws InterruptedException {
+    Lease lease = lock.acquire();
     return lease::release;
   }
 

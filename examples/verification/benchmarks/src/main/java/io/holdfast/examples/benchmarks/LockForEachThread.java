@@ -1,13 +1,9 @@
 package io.holdfast.examples.benchmarks;
 
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
 
 /** Many threads of one client acquire and release locks at the same time, each its own. */
 final class LockForEachThread implements Case {
@@ -35,24 +31,22 @@ final class LockForEachThread implements Case {
     Series found = new Series(title(), "pairs/s");
     ServerCpu cpu = new ServerCpu(title(), lab.real());
     Map<Contender, Subject> subjects = new LinkedHashMap<>();
-    ExecutorService threads = Executors.newFixedThreadPool(THREADS);
-    try {
+    try (Loops loops = new Loops(THREADS, "benchmark-own-")) {
       for (Contender contender : lab.contenders(CONTENDERS)) {
         Subject subject = contender.open(lab.real());
         subjects.put(contender, subject);
-        pairs(threads, subject, lab.effort().warmUp.toNanos());
+        loops.run(pair(subject), lab.effort().warmUp);
       }
       Rounds.interleave(
           lab.effort().rounds,
           List.copyOf(subjects.keySet()),
           contender -> {
             Subject subject = Objects.requireNonNull(subjects.get(contender));
-            long slice = lab.effort().slice.toNanos();
             found.add(
-                contender.name(), cpu.measure(contender, () -> pairs(threads, subject, slice)));
+                contender.name(),
+                cpu.measure(contender, () -> loops.run(pair(subject), lab.effort().slice)));
           });
     } finally {
-      threads.shutdownNow();
       subjects.values().forEach(Subject::close);
       cpu.close();
     }
@@ -67,27 +61,7 @@ final class LockForEachThread implements Case {
     cpu.report(report);
   }
 
-  private static ServerCpu.Pairs pairs(ExecutorService threads, Subject subject, long forNanos)
-      throws Exception {
-    long startedAt = System.nanoTime();
-    List<Future<Integer>> counts = new ArrayList<>();
-    for (int i = 0; i < THREADS; i++) {
-      String lock = "benchmark-own-" + i;
-      counts.add(threads.submit(() -> pairs(subject, lock, startedAt + forNanos)));
-    }
-    long pairs = 0;
-    for (Future<Integer> count : counts) {
-      pairs += count.get();
-    }
-    return ServerCpu.Pairs.since(startedAt, pairs);
-  }
-
-  private static int pairs(Subject subject, String lock, long until) throws Exception {
-    int pairs = 0;
-    while (System.nanoTime() - until < 0) {
-      subject.acquire(lock).release();
-      pairs++;
-    }
-    return pairs;
+  private static Loops.Operation pair(Subject subject) {
+    return lock -> subject.acquire(lock).release();
   }
 }

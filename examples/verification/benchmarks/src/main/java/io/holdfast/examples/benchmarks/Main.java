@@ -21,6 +21,8 @@ final class Main {
           new PairWithPauses(),
           new LockForEachThread(),
           new KeysInFlight(),
+          new LockKinds(1),
+          new LockKinds(32),
           new HandoverCase(1, 8, Contender.WAITING),
           new HandoverCase(1, 32, Contender.NOTIFIED),
           new HandoverCase(1, 128, Contender.NOTIFIED),

@@ -1,14 +1,16 @@
 package io.holdfast.examples.benchmarks;
 
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 import org.redisson.api.RLock;
+import org.redisson.api.RPermitExpirableSemaphore;
 import org.redisson.api.RedissonClient;
 import org.redisson.config.Config;
 
 /** Redisson with its defaults, for each type of lock. */
 record Redisson(RedissonClient client, BiFunction<RedissonClient, String, RLock> kind)
-    implements AsyncSubject {
+    implements AsyncSubject, KindsSubject {
 
   static final BiFunction<RedissonClient, String, RLock> PLAIN = RedissonClient::getLock;
   static final BiFunction<RedissonClient, String, RLock> FAIR = RedissonClient::getFairLock;
@@ -34,9 +36,42 @@ record Redisson(RedissonClient client, BiFunction<RedissonClient, String, RLock>
 
   @Override
   public Hold acquire(String lock) {
-    RLock held = kind.apply(client, lock);
-    held.lock();
-    return held::unlock;
+    return hold(kind.apply(client, lock));
+  }
+
+  @Override
+  public boolean isRefused(String lock) {
+    RLock wanted = kind.apply(client, lock);
+    if (wanted.tryLock()) {
+      wanted.unlock();
+      return false;
+    }
+    return true;
+  }
+
+  @Override
+  public Hold read(String lock) {
+    return hold(client.getReadWriteLock(lock).readLock());
+  }
+
+  @Override
+  public Hold write(String lock) {
+    return hold(client.getReadWriteLock(lock).writeLock());
+  }
+
+  @Override
+  public Permits semaphore(String name, int capacity) {
+    RPermitExpirableSemaphore semaphore = client.getPermitExpirableSemaphore(name);
+    semaphore.trySetPermits(capacity);
+    return () -> {
+      String permit = semaphore.acquire(30, TimeUnit.SECONDS);
+      return () -> semaphore.release(permit);
+    };
+  }
+
+  private static Hold hold(RLock lock) {
+    lock.lock();
+    return lock::unlock;
   }
 
   @Override

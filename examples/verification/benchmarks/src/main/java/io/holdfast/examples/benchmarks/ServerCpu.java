@@ -50,6 +50,11 @@ final class ServerCpu implements AutoCloseable {
     return result.perSecond();
   }
 
+  /** Returns the CPU time for one pair, by contender and round. */
+  Series microseconds() {
+    return microseconds;
+  }
+
   @Override
   public void close() {
     stats.close();
