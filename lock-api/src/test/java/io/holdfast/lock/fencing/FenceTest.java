@@ -146,6 +146,46 @@ class FenceTest {
   }
 
   @Test
+  void claim_whoseRowAnOlderHolderInsertsFirst_storesTheNewerToken() throws Exception {
+    Lease newer = holders.next("books");
+    driver.beforeWrite =
+        () -> {
+          if (driver.writes == 2) { // The update has found no row, and the insert comes next.
+            store(primary, lease.fencingToken());
+          }
+        };
+
+    guard.claim(driver.connect(primary), newer);
+
+    assertThat(stored(primary)).isEqualTo(newer.fencingToken());
+  }
+
+  /** In auto-commit mode, the caller's next writes would be committed without a comparison. */
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void tryClaim_leavesAutoCommitOff(boolean canWrite) throws SQLException {
+    primary.setAutoCommit(false);
+    driver.writeFailures.addAll(Collections.nCopies(canWrite ? 0 : 1, READ_ONLY));
+
+    assertThat(guard.tryClaim(driver.connect(primary), lease)).isEqualTo(canWrite);
+
+    assertThat(primary.getAutoCommit()).isFalse();
+  }
+
+  @Test
+  void claim_thatIsRefused_leavesAutoCommitOff() throws Exception {
+    guard.claim(primary, holders.next("books"));
+    primary.setAutoCommit(false);
+
+    assertThatThrownBy(() -> guard.claim(primary, lease))
+        .isInstanceOf(StaleFencingTokenException.class);
+    assertThatThrownBy(() -> guard.tryClaim(primary, lease))
+        .isInstanceOf(StaleFencingTokenException.class);
+
+    assertThat(primary.getAutoCommit()).isFalse();
+  }
+
+  @Test
   void claim_afterFourConflicts_storesTheToken() throws SQLException {
     driver.writeFailures.addAll(Collections.nCopies(4, CONFLICT));
 

@@ -16,8 +16,10 @@ import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.List;
+import java.util.UUID;
 import javax.sql.DataSource;
 import org.h2.jdbcx.JdbcConnectionPool;
+import org.h2.jdbcx.JdbcDataSource;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -30,8 +32,8 @@ class InTransactionTest {
   private final LockClient first = client();
   private final LockClient second = client();
   private final FencingGuard guard = FencingGuard.create();
-  private final JdbcConnectionPool database =
-      JdbcConnectionPool.create("jdbc:h2:mem:transactions;LOCK_TIMEOUT=20000", "", "");
+  private final String url = "jdbc:h2:mem:" + UUID.randomUUID() + ";LOCK_TIMEOUT=20000";
+  private final JdbcConnectionPool database = JdbcConnectionPool.create(url, "", "");
 
   private LockClient client() {
     return DefaultLockClient.create(new MemoryBackend(store), LockOptions.defaults(), runtime);
@@ -78,6 +80,18 @@ class InTransactionTest {
   void inTransaction_commitsTheAction() throws Exception {
     try (Lease lease = first.lock("books").acquire()) {
       guard.inTransaction(database, lease, connection -> enter(connection, "mine"));
+    }
+
+    assertThat(committedEntries()).isEqualTo(1);
+  }
+
+  @Test
+  void inTransaction_onADataSourceWithoutAutoCommit_commitsTheAction() throws Exception {
+    JdbcDataSource manual = new JdbcDataSource();
+    manual.setURL(url + ";AUTOCOMMIT=OFF");
+
+    try (Lease lease = first.lock("books").acquire()) {
+      guard.inTransaction(manual, lease, connection -> enter(connection, "mine"));
     }
 
     assertThat(committedEntries()).isEqualTo(1);

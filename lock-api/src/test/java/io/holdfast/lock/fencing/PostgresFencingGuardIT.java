@@ -91,6 +91,22 @@ class PostgresFencingGuardIT extends FencingGuardContract
     }
   }
 
+  /** Such a connection can write, although it calls itself read-only. */
+  @Test
+  void compare_withAReadOnlyFlagThatTheDriverIgnores_refusesAnOlderHolder() throws Exception {
+    FencingGuard guard = FencingGuard.create();
+    try (Holders holders = new Holders();
+        Connection lenient = DriverManager.getConnection(postgres.url() + "&readOnlyMode=ignore")) {
+      Lease older = holders.next("books");
+      guard.claim(lenient, holders.next("books"));
+      lenient.setReadOnly(true);
+      lenient.setAutoCommit(false);
+
+      assertThatThrownBy(() -> guard.compare(lenient, older))
+          .isInstanceOf(StaleFencingTokenException.class);
+    }
+  }
+
   @Test
   void claim_onAReplicaThatLags_waitsForTheTokenUntilTheTimeout() throws Exception {
     FencingGuard guard = FencingGuard.create();
