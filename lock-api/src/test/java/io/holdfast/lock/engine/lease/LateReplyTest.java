@@ -388,4 +388,47 @@ class LateReplyTest {
     assertThat(renewal).isNotDone();
     assertThat(lease.validity()).isLessThan(LockOptions.defaults().leaseTime());
   }
+
+  /** The first release may have overtaken the request, which then joined the queue. */
+  @Test
+  void refusal_afterTheCallWasCancelled_withdrawsTheRequestAgain() {
+    acquire().cancel(false);
+    backend.lastRelease().reply().complete(ReleaseReply.GONE);
+
+    backend.lastRequest().reply().complete(new Taken(Duration.ofSeconds(30)));
+
+    assertThat(backend.releases).hasSize(2);
+  }
+
+  /** The request without a reply may still run, and acquire the lock after the first release. */
+  @Test
+  void cancel_afterALostReplyAndARefusal_releasesAgainLater() {
+    CompletableFuture<Lease> waiter = acquire();
+    backend
+        .lastRequest()
+        .reply()
+        .completeExceptionally(BackendException.transientFailure("no reply", null));
+    backend.lastRequest().listener().askAgain();
+    backend.lastRequest().reply().complete(new Taken(Duration.ofSeconds(30)));
+
+    waiter.cancel(false);
+    backend.lastRelease().reply().complete(ReleaseReply.GONE);
+    runtime.advance(Duration.ofSeconds(5));
+
+    assertThat(backend.releases).hasSize(2);
+  }
+
+  @Test
+  void release_thatFails_isReportedAsUnconfirmed() {
+    CompletableFuture<Lease> waiter = acquire();
+    backend.lastRequest().reply().complete(grant(1));
+    var release = waiter.join().releaseAsync();
+
+    backend
+        .lastRelease()
+        .reply()
+        .completeExceptionally(BackendException.transientFailure("no reply", null));
+
+    assertThat(release).isCompletedWithValue(ReleaseResult.UNCONFIRMED);
+  }
 }

@@ -377,4 +377,13 @@ class LeaseRenewalTest {
 
     assertThat(fixture.store.isHeld(NAME)).isFalse();
   }
+
+  @Test
+  void extensionForANestedCall_ofALostLease_isNotConfirmed() {
+    LeaseHandle lease = (LeaseHandle) fixture.acquire();
+    fixture.runtime.pause(LEASE_TIME);
+
+    assertThat(LeaseRenewal.extend(lease, LockOptions.defaults(), fixture.runtime.nanoTime()))
+        .isCompletedWithValue(false);
+  }
 }

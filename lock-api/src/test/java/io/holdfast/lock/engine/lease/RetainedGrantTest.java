@@ -313,4 +313,25 @@ class RetainedGrantTest {
       release(lease);
     }
   }
+
+  @Test
+  void reacquiredLock_afterTheTokensWereRaised_hasARaisedToken() {
+    Lease first = acquire(client);
+    long stored = first.fencingToken() + 1_000_000_000;
+    assertThat(first.raiseFencingTokensAbove(stored)).isTrue();
+    release(first);
+
+    assertThat(acquire(client).fencingToken()).isGreaterThan(stored);
+  }
+
+  @Test
+  void fixedLease_ofARetainedLock_isNotRenewed() {
+    release(acquire(client));
+    LockOptions fixed = RETAINED.toBuilder().fixedLease(RETAINED.leaseTime()).build();
+    runtime.granted(client.lock(NAME, fixed).acquireAsync().toCompletableFuture());
+
+    runtime.advance(RETAINED.leaseTime().plusSeconds(1));
+
+    assertThat(store.isHeld(NAME)).isFalse();
+  }
 }
