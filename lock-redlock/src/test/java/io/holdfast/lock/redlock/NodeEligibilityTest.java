@@ -281,4 +281,29 @@ class NodeEligibilityTest {
 
     assertThat(state(client, 1)).isEqualTo(State.VOTING);
   }
+
+  @Test
+  void restartedNode_withItsClockSetForward_doesNotVoteEarlierAfterAReconnect() {
+    Masters.Client client = masters.client();
+    masters.servers.get(1).restart();
+    masters.time.advance(A_WHILE);
+
+    client.link(1).cut();
+    masters.servers.get(1).jump(Duration.ofHours(1));
+    client.link(1).heal();
+    masters.time.advance(A_WHILE);
+
+    assertThat(state(client, 1)).isEqualTo(State.QUARANTINED);
+  }
+
+  @Test
+  void restartedNode_thatSyncsEveryWrite_isQuarantinedByDefault() {
+    Masters.Client client = masters.client();
+    client.link(1).syncsEveryWrite();
+
+    masters.servers.get(1).restart();
+    masters.time.advance(A_WHILE);
+
+    assertThat(state(client, 1)).isEqualTo(State.QUARANTINED);
+  }
 }

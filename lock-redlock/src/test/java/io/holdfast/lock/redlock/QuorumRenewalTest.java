@@ -376,4 +376,14 @@ class QuorumRenewalTest {
 
     assertThat(release().join()).isEqualTo(ReleaseReply.RELEASED);
   }
+
+  @Test
+  void renew_afterAnotherClientHasTakenAMajority_freesTheOtherNodes() {
+    for (int node = 0; node < 3; node++) {
+      masters.occupy(node, LOCK, "other.1@x", LEASE);
+    }
+
+    assertThat(renew(key)).containsExactly(RenewalReply.NOT_OWNER);
+    assertThat(masters.heldBy("mine", LOCK)).isZero();
+  }
 }

@@ -87,6 +87,67 @@ class RestartedMasterTest {
   }
 
   @Test
+  void renew_ofAnOldLease_onAMasterThatRestartedWithTheLock_isConfirmed() {
+    Masters.Client client = holder();
+    masters.time.advance(LEASE.minusSeconds(5));
+    renew(client, LEASE);
+    masters.time.advance(Duration.ofSeconds(10));
+    restartWithData(A);
+    client.link(B).cut();
+
+    assertThat(renew(client, LEASE)).isEqualTo(RenewalReply.RENEWED);
+  }
+
+  /** Another client may have had the vote of A while A did not have the lock. */
+  @Test
+  void renew_onAMasterThatHasLastRepliedWithoutTheLock_andRestoredIt_isNotConfirmed() {
+    Masters.Client client = holder();
+    client.link(A).cut();
+    masters.time.advance(Duration.ofSeconds(20));
+    renew(client, LEASE);
+    masters.occupy(A, LOCK, "other.1@x", LEASE);
+    client.link(A).heal();
+    masters.time.advance(Duration.ofSeconds(20));
+    renew(client, LEASE);
+
+    assertThat(renewAfterRestoringTheLockOnA(client)).isEqualTo(RenewalReply.FAILED);
+  }
+
+  /** A verification extends nothing, so the lock on A has expired since. */
+  @Test
+  void renew_onAMasterThatHasLastOnlyVerifiedTheLock_andRestoredIt_isNotConfirmed() {
+    Masters.Client client = holder();
+    masters.time.advance(Duration.ofSeconds(20));
+    renew(client, Duration.ZERO);
+    client.link(A).cut();
+    renew(client, LEASE);
+    masters.time.advance(Duration.ofSeconds(20));
+
+    assertThat(renewAfterRestoringTheLockOnA(client)).isEqualTo(RenewalReply.FAILED);
+  }
+
+  @Test
+  void renew_onAMasterThatHasMissedTheRenewalAfterAShorterOne_andRestoredTheLock_isNotConfirmed() {
+    Masters.Client client = holder();
+    renew(client, Duration.ofSeconds(3));
+    client.link(A).cut();
+    renew(client, LEASE);
+    masters.time.advance(Duration.ofSeconds(5));
+
+    assertThat(renewAfterRestoringTheLockOnA(client)).isEqualTo(RenewalReply.FAILED);
+  }
+
+  /** Restarts A with the lock, and renews the lease on A and C only. */
+  private RenewalReply renewAfterRestoringTheLockOnA(Masters.Client client) {
+    masters.servers.get(A).restart();
+    masters.occupy(A, LOCK, masters.holder(C, LOCK), LEASE);
+    client.link(A).heal();
+    masters.time.advance(MOMENT);
+    client.link(B).cut();
+    return renew(client, LEASE);
+  }
+
+  @Test
   void renew_onAMasterThatRestartedTwiceAndWasLockedInBetween_isNotConfirmed() {
     Masters.Client client = masters.client();
     client.link(A).cut();
@@ -152,6 +213,22 @@ class RestartedMasterTest {
     masters.time.advance(LEASE);
 
     assertThat(lease.state()).isEqualTo(LeaseState.LOST);
+  }
+
+  /** A has restored the lock from a snapshot, B has released it, and C has missed the release. */
+  @Test
+  void renew_afterAForcedReleaseThatOneMasterForgotAndAnotherMissed_isNotConfirmed() {
+    Masters.Client client = holder();
+    Runnable restartFromSnapshot = snapshot(A);
+    Masters.Client operator = masters.client();
+    operator.link(C).cut();
+    masters.within(MOMENT, operator.backend().forceRelease(LOCK));
+
+    restartFromSnapshot.run();
+    masters.time.advance(MOMENT);
+
+    assertThat(masters.heldBy("mine", LOCK)).isEqualTo(2);
+    assertThat(renew(client, LEASE)).isEqualTo(RenewalReply.FAILED);
   }
 
   // ---- the verification after a restart
