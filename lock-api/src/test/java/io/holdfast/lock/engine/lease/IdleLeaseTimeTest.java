@@ -142,4 +142,14 @@ class IdleLeaseTimeTest {
     backend.sendDelayedReplies();
     assertThat(lease.validity()).isGreaterThan(Duration.ofSeconds(29));
   }
+
+  @Test
+  void idleLock_whoseRenewalHasNoReply_isGivenUpWhenItExpires() {
+    runtime.advance(FIRST_RENEWAL);
+    backend.inject(Fault.DELAYS_REPLY);
+
+    runtime.advance(Duration.ofSeconds(6));
+
+    assertThat(client.admin().retainedLocks()).isEmpty();
+  }
 }

@@ -105,6 +105,34 @@ class RenewalRequestTest {
     assertThat(lastRenewal().mayShorten()).isTrue();
   }
 
+  /** The failed request may still run for a second, and set its shorter time. */
+  @Test
+  void renew_forALongerTime_soonAfterAShorterOneHasFailed_doesNotCountYet() {
+    Lease lease = acquire(FIXED);
+    renew(lease, 10);
+    reply(RenewalReply.FAILED);
+    renew(lease, 600);
+    reply(RenewalReply.RENEWED);
+
+    CompletionStage<Void> renewal = renew(lease, 600);
+    reply(RenewalReply.RENEWED);
+
+    assertThat(renewal).isNotDone();
+    assertThat(lease.validity()).isLessThan(ofSeconds(10));
+  }
+
+  @Test
+  void renew_whileAnotherRenewalIsInFlight_isNotConfirmedByThatReply() {
+    Lease lease = acquire(FIXED);
+    renew(lease, 60);
+    CompletionStage<Void> renewal = renew(lease, 600);
+
+    reply(RenewalReply.RENEWED);
+
+    assertThat(renewal).isNotDone();
+    assertThat(lastRenewal().leaseTime()).isEqualTo(ofSeconds(600));
+  }
+
   @Test
   void fixedLease_whoseLockWasNotShortened_shortensItLater_andKeepsItsEnd() {
     Lease lease = acquire(FIXED);

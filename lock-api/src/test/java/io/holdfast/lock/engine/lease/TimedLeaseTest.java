@@ -124,4 +124,23 @@ class TimedLeaseTest {
     assertThatThrownBy(() -> acquire(client(Duration.ZERO), Duration.ofHours(1)))
         .hasMessage("too long");
   }
+
+  @Test
+  void extendTo_aShorterTime_keepsTheLongerOne() throws Exception {
+    TimedLease timed = acquire(client(QUORUM_LIMIT), Duration.ofMinutes(10));
+
+    timed.extendTo(Duration.ofMinutes(1));
+
+    assertHeldFor(Duration.ofMinutes(10));
+  }
+
+  @Test
+  void extendTo_aLongerTime_extendsTheLock() throws Exception {
+    TimedLease timed = acquire(client(QUORUM_LIMIT), Duration.ofSeconds(20));
+
+    assertThatThrownBy(() -> timed.extendTo(Duration.ofMinutes(1)))
+        .isInstanceOf(LockUnavailableException.class); // The request is sent when time passes.
+
+    assertHeldFor(Duration.ofMinutes(1));
+  }
 }
