@@ -46,6 +46,26 @@ class QuorumLateRequestTest {
     assertThat(lease.isHeld()).isTrue();
   }
 
+  /** Only the slow second master can complete the majority of the longer renewal. */
+  @Test
+  void longerRenewal_confirmedAfterShorterOnes_doesNotOutlastTheLock() {
+    LockOptions renewed = LockOptions.builder().leaseTime(FIRST).build();
+    Lease lease = masters.within(MOMENT, locks.lock(LOCK, renewed).acquireAsync());
+    client.link(1).delays(Duration.ZERO, Duration.ofSeconds(5));
+    client.link(2).cut();
+    lease.renewAsync(LONGER);
+    masters.time.advance(MOMENT);
+    client.link(2).heal();
+
+    lease.renewAsync(FIRST);
+    masters.time.advance(Duration.ofMillis(4_500));
+    client.link(0).cut();
+    client.link(2).cut();
+    masters.time.advance(Duration.ofSeconds(1));
+
+    assertThat(lease.validity()).isPositive().isLessThan(masters.remaining(0, LOCK));
+  }
+
   @Test
   void lateRenewal_keepsTheLongerTime() {
     Lease lease = acquire();

@@ -53,6 +53,8 @@ final class RenewalSchedule {
   // Whether the request in flight verifies the lock.
   private boolean isVerifying;
   private long nextRequestAt;
+  // When the newest of the confirmed requests was sent.
+  private long confirmedSentAt;
   private long verifyFrom;
   private boolean isUnverified;
   // Whether the lock has kept a longer time than its holder has asked for last, and another attempt
@@ -67,6 +69,7 @@ final class RenewalSchedule {
     this.usualValidityNanos = validityNanos(backend, options.leaseTime());
     this.validUntil = sentAt + usualValidityNanos;
     this.nextRequestAt = nextRenewalAt(sentAt, options.leaseTime());
+    this.confirmedSentAt = sentAt;
     this.verifyFrom = sentAt;
   }
 
@@ -366,9 +369,11 @@ final class RenewalSchedule {
       boolean hasKeptLongerTime,
       long now,
       Actions after) {
-    if (reuse.isOutdated(sentAt)) {
+    // A quorum can confirm renewals out of order, and a later one may have shortened the lock.
+    if (sentAt - confirmedSentAt < 0 || reuse.isOutdated(sentAt)) {
       return;
     }
+    confirmedSentAt = sentAt;
     boolean isExtended = isRenewed() && !time.isZero();
     RenewalState before = renewals;
     Duration assured = before == null ? time : before.assured(sentAt, time);

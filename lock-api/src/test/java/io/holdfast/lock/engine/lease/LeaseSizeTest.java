@@ -18,7 +18,7 @@ class LeaseSizeTest {
   private static final int ALIGNMENT_BYTES = 8;
 
   @Test
-  void objectsOfAHeldLease_needAtMost272Bytes() {
+  void objectsOfAHeldLease_needAtMost280Bytes() {
     int bytes =
         Stream.of(
                 LeaseHandle.class,
@@ -29,7 +29,7 @@ class LeaseSizeTest {
             .mapToInt(LeaseSizeTest::sizeOf)
             .sum();
 
-    assertThat(bytes).isLessThanOrEqualTo(272);
+    assertThat(bytes).isLessThanOrEqualTo(280);
   }
 
   private static int sizeOf(Class<?> type) {

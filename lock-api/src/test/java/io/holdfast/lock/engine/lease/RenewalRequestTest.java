@@ -121,6 +121,39 @@ class RenewalRequestTest {
     assertThat(lease.validity()).isLessThan(ofSeconds(10));
   }
 
+  /** Returns a renewal for 600 s without a reply, after which renewals for 30 s were confirmed. */
+  private ScriptedBackend.Batch overtakenRenewal(Lease lease) {
+    renew(lease, 600);
+    ScriptedBackend.Batch longer = backend.lastBatch();
+    renew(lease, 30);
+    for (int seconds : List.of(5, 10)) {
+      runtime.advance(ofSeconds(seconds));
+      reply(RenewalReply.RENEWED);
+    }
+    return longer;
+  }
+
+  @Test
+  void lateReplyToALongerRenewal_afterAShorterOneWasConfirmed_doesNotExtendTheLease() {
+    Lease lease = acquire(LockOptions.defaults());
+
+    overtakenRenewal(lease).reply().complete(List.of(RenewalReply.RENEWED));
+
+    assertThat(lease.validity()).isLessThan(ofSeconds(30));
+  }
+
+  @Test
+  void lateReplyToALongerRenewal_doesNotConfirmANewRequestForThatTime() {
+    Lease lease = acquire(LockOptions.defaults());
+    ScriptedBackend.Batch overtaken = overtakenRenewal(lease);
+    CompletionStage<Void> renewal = renew(lease, 600);
+
+    overtaken.reply().complete(List.of(RenewalReply.RENEWED));
+
+    assertThat(renewal).isNotDone();
+    assertThat(lease.validity()).isLessThan(ofSeconds(30));
+  }
+
   @Test
   void renew_whileAnotherRenewalIsInFlight_isNotConfirmedByThatReply() {
     Lease lease = acquire(FIXED);
@@ -130,7 +163,7 @@ class RenewalRequestTest {
     reply(RenewalReply.RENEWED);
 
     assertThat(renewal).isNotDone();
-    assertThat(lastRenewal().leaseTime()).isEqualTo(ofSeconds(600));
+    assertThat(lastRenewal().leaseTime()).hasSeconds(600);
   }
 
   @Test
