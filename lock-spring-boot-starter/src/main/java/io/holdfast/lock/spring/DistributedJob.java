@@ -104,8 +104,8 @@ import org.springframework.core.annotation.AliasFor;
  *   <li>{@code NOT_DUE}: the job has already run in this period, which is the usual case.
  *   <li>{@code STILL_RUNNING}: the previous run is still in progress.
  *   <li>{@code LOCKED}: other code held the lock for too long. Holdfast logs a warning.
- *   <li>{@code UNAVAILABLE}: Redis was unavailable for too long. Spring logs the exception. Only
- *       the job's first exception in an outage has a stack trace.
+ *   <li>{@code UNAVAILABLE}: Redis was unavailable for too long. Spring logs the exception in each
+ *       period. For a shorter log, give the scheduler an {@code ErrorHandler}.
  * </ul>
  *
  * <h2>Failures</h2>

@@ -3,7 +3,6 @@ package io.holdfast.lock.engine.locks;
 import io.holdfast.lock.LockClient;
 import io.holdfast.lock.LockUnavailableException;
 import io.holdfast.lock.engine.runtime.Engine;
-import io.holdfast.lock.spi.BackendException;
 import io.holdfast.lock.spi.JobReply;
 import io.holdfast.lock.spi.JobUpdate;
 import io.holdfast.lock.spi.SynchronizerBackend;
@@ -46,15 +45,6 @@ public final class JobRecords {
             failure -> {
               throw new LockUnavailableException(name, engine.backend.description(), failure);
             });
-  }
-
-  /** Returns the exception for a transient failure, with its message but without stack traces. */
-  public LockUnavailableException withoutStackTrace(String name, BackendException failure) {
-    Throwable cause = BackendException.transientFailure(String.valueOf(failure.getMessage()), null);
-    LockUnavailableException brief =
-        new LockUnavailableException(name, engine.backend.description(), cause);
-    brief.setStackTrace(new StackTraceElement[0]);
-    return brief;
   }
 
   /** Runs a task on a callback thread after the delay, unless the client is closed before. */

@@ -395,12 +395,8 @@ final class Job {
       return;
     }
     if (failure instanceof LockUnavailableException) {
-      // Spring logs each exception, so a frequent job would fill the log with equal stack traces.
-      boolean isRepeated = lastSkip == Skip.UNAVAILABLE && !isPermanent(failure);
       skipped(Skip.UNAVAILABLE);
-      throw isRepeated && failure.getCause() instanceof BackendException cause
-          ? records().withoutStackTrace(name, cause)
-          : failure;
+      throw failure;
     }
     skipped(Skip.LOCKED);
     LOG.warn(

@@ -17,7 +17,6 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Supplier;
-import org.assertj.core.util.Throwables;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -227,24 +226,13 @@ class JobTimerTest extends JobFixture {
   }
 
   @Test
-  void outage_hasAStackTraceOnlyInItsFirstReport() {
+  void outage_reachesTheErrorHandlerWithItsCause_inEachPeriod() {
+    outage = BackendException.transientFailure("no connection", new ConnectException());
     start(RATE);
 
-    for (long end : List.of(3 * MINUTE, 7 * MINUTE)) {
-      errors.clear();
-      outage = BackendException.transientFailure("no connection", new ConnectException());
-      advanceTo(end - 10 * SECOND);
-      outage = null;
-      advanceTo(end + 10 * SECOND);
+    advanceTo(3 * MINUTE);
 
-      Throwable first = errors.remove(0);
-      assertThat(first).hasRootCauseInstanceOf(ConnectException.class);
-      assertThat(errors).isNotEmpty();
-      for (Throwable later : errors) {
-        assertThat(later).hasSameClassAs(first).hasMessage(first.getMessage());
-        assertThat(Throwables.getStackTrace(later)).hasLineCount(2);
-      }
-    }
+    assertThat(errors).hasSize(3).allSatisfy(error -> assertThat(error).cause().isSameAs(outage));
   }
 
   @ParameterizedTest
