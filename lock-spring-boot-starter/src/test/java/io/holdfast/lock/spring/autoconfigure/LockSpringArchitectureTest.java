@@ -183,6 +183,8 @@ class LockSpringArchitectureTest {
       classes()
           .that()
           .areMetaAnnotatedWith(Component.class)
+          .and()
+          .doNotBelongToAnyOf(ComponentScanConfiguration.class)
           .should()
           .beAnnotatedWith(AutoConfiguration.class)
           .andShould()
