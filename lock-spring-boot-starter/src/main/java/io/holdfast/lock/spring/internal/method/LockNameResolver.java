@@ -6,6 +6,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.config.ConfigurableBeanFactory;
@@ -15,7 +16,7 @@ import org.springframework.expression.TypeLocator;
 import org.springframework.expression.spel.support.StandardEvaluationContext;
 import org.springframework.expression.spel.support.StandardTypeLocator;
 
-/** Evaluates the lock names of a call. Immutable. */
+/** Evaluates the lock names of a call. Thread-safe. */
 public final class LockNameResolver {
 
   /**
@@ -81,7 +82,8 @@ public final class LockNameResolver {
     }
     shared.setBeanResolver(new BeanFactoryResolver(beans));
     TypeLocator ofBeans = new StandardTypeLocator(beans.getBeanClassLoader());
-    shared.setTypeLocator(name -> findType(name, ofBeans));
+    Map<String, Class<?>> types = new ConcurrentHashMap<>();
+    shared.setTypeLocator(name -> types.computeIfAbsent(name, any -> findType(name, ofBeans)));
     this.constant =
         declared.stream().allMatch(each -> each.keys().isEmpty())
             ? declared.stream().map(Names::name).distinct().toList()

@@ -40,6 +40,18 @@ class TypeInKeyTest extends LockFixture {
         .run(context -> assertLocks(context.getBean(Stock.class), Region.class.getClassLoader()));
   }
 
+  @Test
+  void type_thatOneThreadHasFound_isFoundOnAllThreads() {
+    application()
+        .withClassLoader(new FilteredClassLoader(Region.class))
+        .withBean(Stock.class)
+        .run(
+            context -> {
+              assertLocks(context.getBean(Stock.class), Region.class.getClassLoader());
+              assertLocks(context.getBean(Stock.class), ClassLoader.getPlatformClassLoader());
+            });
+  }
+
   private static void assertLocks(Stock stock, ClassLoader ofThread) {
     ClassLoader before = ClassUtils.overrideThreadContextClassLoader(ofThread);
     try {
