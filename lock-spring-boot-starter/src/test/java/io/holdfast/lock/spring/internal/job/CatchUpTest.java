@@ -186,6 +186,18 @@ class CatchUpTest extends JobFixture {
     assertThat(runs).containsExactly(130 * MINUTE);
   }
 
+  @ParameterizedTest
+  @CsvSource({"100, 0", "125, 1"})
+  void expressionInTwoZones_isMadeUpOnlyForTheZoneThatRanLast(long minute, int lateRuns) {
+    Cron halfPast = new Cron(new CronTrigger("0 0 * * * *", ZoneId.of("+05:30")), ZoneOffset.UTC);
+    downUntil(minute * MINUTE);
+
+    start(HOURLY, halfPast);
+    advanceTo(now() + 10 * MINUTE);
+
+    assertThat(runs).hasSize(lateRuns);
+  }
+
   /** Spring's first call is for the time after the start. */
   @ParameterizedTest
   @ValueSource(longs = {0, 5 * SECOND})
@@ -261,6 +273,20 @@ class CatchUpTest extends JobFixture {
     assertOneRunSoonAfter(80 * MINUTE);
     assertThat(errors).isEmpty();
     assertThat(lines(output, "late, because Redis was unavailable")).hasSize(1);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"0, 1", "20, 0", "40, 1"})
+  void windowOfLessThanAMinute_limitsTheRetries(long windowSeconds, int lateRuns) {
+    catchUp = new CatchUp(windowSeconds * SECOND, false);
+    outage = away;
+    start(HOURLY);
+    advanceTo(HOUR + 30 * SECOND);
+
+    outage = null;
+    advanceTo(119 * MINUTE);
+
+    assertThat(runs).hasSize(lateRuns);
   }
 
   @Test
