@@ -190,8 +190,9 @@ public @interface DistributedJob {
    *
    * <p>A starting instance makes up a run only if Redis has an earlier run of the same expression
    * in the same time zone. After a run of another version of the schedule, the next time is not
-   * made up, because that version may only have moved it. The attribute has no effect on a job's
-   * other schedules with a fixed rate or delay. There are two rare limits:
+   * made up, because that version may only have moved it. A second expression that has been removed
+   * or paused counts as such a version. The attribute has no effect on a job's other schedules with
+   * a fixed rate or delay. There are two rare limits:
    *
    * <ul>
    *   <li>If a job uses one expression in two time zones, a starting instance makes up only the
