@@ -11,6 +11,7 @@
  *       {@code PendingReplies} fails it after the request timeout, or when the connection is lost.
  *   <li>{@code ClientTracking} reports changed keys, and {@code KeepAlive} a silent connection.
  *   <li>{@code Sockets} resets a connection that is replaced, so that no request arrives later.
+ *   <li>{@code FetchedCredentials} calls the credentials provider before the handshake.
  *   <li>{@code ServerCheck} asks what kind of server it is, and lists all such questions.
  *   <li>{@code Failures} and {@code ConnectFailure} turn error replies and exceptions into
  *       transient or permanent failures, with advice for the operator.

@@ -3,6 +3,8 @@ package io.holdfast.lock.redis.internal.failover;
 import io.holdfast.lock.redis.internal.address.HostName;
 import io.holdfast.lock.redis.internal.address.JvmResolver;
 import io.holdfast.lock.redis.internal.address.PinningClient;
+import io.holdfast.lock.redis.internal.connection.ConnectThread;
+import io.holdfast.lock.redis.internal.connection.FetchedCredentials;
 import io.holdfast.lock.redis.internal.connection.RedisAddress;
 import io.lettuce.core.RedisClient;
 import io.lettuce.core.RedisURI;
@@ -89,8 +91,8 @@ public interface Route extends AutoCloseable {
     private static Destination at(RedisClient client, RedisURI uri, String description) {
       return new Destination(
           description,
-          () -> client.connectAsync(StringCodec.UTF8, uri),
-          () -> client.connectPubSubAsync(StringCodec.UTF8, uri),
+          () -> FetchedCredentials.connect(client, uri),
+          () -> FetchedCredentials.connectPubSub(client, uri),
           () -> HostName.of(client, uri),
           null);
     }
@@ -136,21 +138,21 @@ public interface Route extends AutoCloseable {
     Destination destination =
         new Destination(
             description,
-            () -> onThread(() -> client.connect(StringCodec.UTF8)),
-            () -> onThread(() -> client.connectPubSub(StringCodec.UTF8)));
+            () -> ConnectThread.call(() -> client.connect(StringCodec.UTF8)),
+            () -> ConnectThread.call(() -> client.connectPubSub(StringCodec.UTF8)));
     // The address is not known, and the client's own options decide how long it tries.
     return to(description, () -> destination, /* isFixed= */ true, 0);
   }
 
   /**
-   * Returns a route that connects through a copy of the caller's own client. As with that client,
-   * the first connection is attempted once, and may lead to a replica.
+   * Returns a route that connects to the URI of the caller's own client, through that client or a
+   * copy. As with that client, the first connection is attempted once, and may lead to a replica.
    *
    * @param uri is called for each attempt, because the caller may change the URI of its client
    */
-  static Route through(RedisClient copy, Supplier<RedisURI> uri, String description) {
+  static Route through(RedisClient client, Supplier<RedisURI> uri, String description) {
     return to(
-        description, () -> Destination.at(copy, uri.get(), description), /* isFixed= */ true, 0);
+        description, () -> Destination.at(client, uri.get(), description), /* isFixed= */ true, 0);
   }
 
   private static Route to(
@@ -176,15 +178,5 @@ public interface Route extends AutoCloseable {
         return CompletableFuture.completedStage(destination.get());
       }
     };
-  }
-
-  private static <T> CompletionStage<T> onThread(Supplier<T> connect) {
-    return CompletableFuture.supplyAsync(
-        connect,
-        task -> {
-          Thread thread = new Thread(task, "lock-connect");
-          thread.setDaemon(true);
-          thread.start();
-        });
   }
 }

@@ -6,6 +6,7 @@ import io.holdfast.lock.redis.internal.address.PinningClient;
 import io.holdfast.lock.redis.internal.connection.Closing;
 import io.holdfast.lock.redis.internal.connection.FailureListener.Reason;
 import io.holdfast.lock.redis.internal.connection.Failures;
+import io.holdfast.lock.redis.internal.connection.FetchedCredentials;
 import io.holdfast.lock.redis.internal.connection.FlatOutput;
 import io.holdfast.lock.redis.internal.connection.KeepAlive;
 import io.holdfast.lock.redis.internal.connection.NettyTimeSource;
@@ -173,7 +174,7 @@ final class Sentinel implements Reconnector.Owner<Sentinel.Events> {
   private CompletionStage<Reply> queryAt(
       @Nullable InetSocketAddress address, @Nullable String requiredId) {
     CompletionStage<StatefulRedisConnection<String, String>> connecting =
-        PinningClient.pinned(address, () -> client.connectAsync(StringCodec.UTF8, uri));
+        PinningClient.pinned(address, () -> FetchedCredentials.connect(client, uri));
     CompletableFuture<Reply> reply =
         connecting
             .toCompletableFuture()
@@ -347,7 +348,7 @@ final class Sentinel implements Reconnector.Owner<Sentinel.Events> {
 
   private CompletionStage<Events> open(@Nullable InetSocketAddress address) {
     CompletionStage<StatefulRedisPubSubConnection<String, String>> connecting =
-        PinningClient.pinned(address, () -> client.connectPubSubAsync(StringCodec.UTF8, uri));
+        PinningClient.pinned(address, () -> FetchedCredentials.connectPubSub(client, uri));
     return connecting.thenCompose(
         connection -> {
           Events opened = new Events(connection, address);

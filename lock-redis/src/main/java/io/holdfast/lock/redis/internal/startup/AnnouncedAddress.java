@@ -5,6 +5,7 @@ import io.holdfast.lock.redis.internal.address.JvmResolver;
 import io.holdfast.lock.redis.internal.address.PinningClient;
 import io.holdfast.lock.redis.internal.connection.Closing;
 import io.holdfast.lock.redis.internal.connection.Failures;
+import io.holdfast.lock.redis.internal.connection.FetchedCredentials;
 import io.holdfast.lock.redis.internal.connection.RedisAddress;
 import io.holdfast.lock.redis.internal.connection.RunningTimer;
 import io.holdfast.lock.redis.internal.connection.ServerConnection;
@@ -16,7 +17,6 @@ import io.lettuce.core.RedisClient;
 import io.lettuce.core.RedisURI;
 import io.lettuce.core.cluster.models.partitions.ClusterPartitionParser;
 import io.lettuce.core.cluster.models.partitions.RedisClusterNode;
-import io.lettuce.core.codec.StringCodec;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Collections;
@@ -86,10 +86,7 @@ final class AnnouncedAddress {
 
   private static CompletionStage<Void> connect(RedisClient client, RedisURI uri, Duration timeout) {
     return Timeouts.copy(
-        client
-            .connectAsync(StringCodec.UTF8, uri)
-            .toCompletableFuture()
-            .thenCompose(Closing::start),
+        FetchedCredentials.connect(client, uri).toCompletableFuture().thenCompose(Closing::start),
         RunningTimer.runningTime(client.getResources().timer()),
         timeout,
         late -> late.completeExceptionally(new TimeoutException()));

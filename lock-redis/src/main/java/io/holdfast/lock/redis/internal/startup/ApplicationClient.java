@@ -1,5 +1,6 @@
 package io.holdfast.lock.redis.internal.startup;
 
+import io.holdfast.lock.redis.internal.connection.FetchedCredentials;
 import io.holdfast.lock.redis.internal.failover.Route;
 import io.lettuce.core.AbstractRedisClient;
 import io.lettuce.core.RedisClient;
@@ -17,8 +18,7 @@ import org.slf4j.LoggerFactory;
  * <p>A cluster needs a new client, because a cluster client has one topology for all connections,
  * and locks need other rules for refreshing it. Other credentials need a new client too, because
  * the options of a client decide whether its connections authenticate again with a new token. So
- * does a host name, because Lettuce's client tries only its first address, and so do {@link
- * FetchedCredentials}.
+ * does a host name, because Lettuce's client tries only its first address.
  *
  * @param address the address for messages
  * @param copies creates clients with the settings of the application's client
@@ -40,8 +40,7 @@ record ApplicationClient(
 
   @Override
   public Provided<RedisClient> singleServer(RedisURI uri) {
-    boolean needsCopy = hasHostName(uri) || FetchedCredentials.neededBy(uri).findAny().isPresent();
-    if (hasOtherCredentials || (client.getClass() == RedisClient.class && needsCopy)) {
+    if (hasOtherCredentials || (client.getClass() == RedisClient.class && hasHostName(uri))) {
       return withListeners(copies.singleServer(uri));
     }
     if (hasHostName(uri)) {
@@ -64,9 +63,12 @@ record ApplicationClient(
 
   @Override
   public Route routeTo(RedisClient provided, RedisURI uri) {
-    return provided == client
-        ? Route.through(provided, address)
-        : Route.through(provided, () -> currentUri(uri), address);
+    if (provided != client) {
+      return Route.through(provided, () -> currentUri(uri), address);
+    }
+    return client.getClass() == RedisClient.class && FetchedCredentials.areNeededBy(uri)
+        ? Route.through(provided, () -> settings.uris().get(0), address)
+        : Route.through(provided, address);
   }
 
   /** Returns the application's URI as it is now, with the credentials of its first copy. */

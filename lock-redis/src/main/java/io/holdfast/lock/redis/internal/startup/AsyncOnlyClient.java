@@ -2,6 +2,7 @@ package io.holdfast.lock.redis.internal.startup;
 
 import io.holdfast.lock.redis.internal.address.HostNames;
 import io.holdfast.lock.redis.internal.address.PinningClient;
+import io.holdfast.lock.redis.internal.connection.FetchedCredentials;
 import io.lettuce.core.ClientOptions;
 import io.lettuce.core.ConnectionBuilder;
 import io.lettuce.core.ConnectionEvents;

@@ -1,5 +1,6 @@
 package io.holdfast.lock.redis.internal.startup;
 
+import io.holdfast.lock.redis.internal.connection.FetchedCredentials;
 import io.lettuce.core.AbstractRedisClient;
 import io.lettuce.core.ConnectionEvents;
 import io.lettuce.core.RedisClient;

@@ -6,6 +6,7 @@ import io.holdfast.lock.redis.internal.address.HostLookup;
 import io.holdfast.lock.redis.internal.address.HostNames;
 import io.holdfast.lock.redis.internal.address.JvmResolver;
 import io.holdfast.lock.redis.internal.address.NewConnection;
+import io.holdfast.lock.redis.internal.connection.FetchedCredentials;
 import io.holdfast.lock.redis.internal.connection.RunningTimer;
 import io.lettuce.core.AbstractRedisClient;
 import io.lettuce.core.SslOptions;

@@ -2,6 +2,7 @@ package io.holdfast.lock.redis.internal.startup;
 
 import static io.holdfast.lock.redis.internal.failover.ClusterInbox.hasSlots;
 
+import io.holdfast.lock.redis.internal.connection.FetchedCredentials;
 import io.lettuce.core.ConnectionBuilder;
 import io.lettuce.core.ConnectionEvents;
 import io.lettuce.core.RedisURI;

@@ -3,6 +3,7 @@ package io.holdfast.lock.redis.internal.startup;
 import io.holdfast.lock.redis.HazardPolicy;
 import io.holdfast.lock.redis.RedisNode;
 import io.holdfast.lock.redis.internal.address.HostNames;
+import io.holdfast.lock.redis.internal.connection.FetchedCredentials;
 import io.holdfast.lock.redis.internal.connection.RedisAddress;
 import io.holdfast.lock.redis.internal.connection.RunningTimer;
 import io.holdfast.lock.redis.internal.failover.Master;

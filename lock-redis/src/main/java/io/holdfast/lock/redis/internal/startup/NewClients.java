@@ -1,6 +1,7 @@
 package io.holdfast.lock.redis.internal.startup;
 
 import io.holdfast.lock.redis.internal.address.HostNames;
+import io.holdfast.lock.redis.internal.connection.FetchedCredentials;
 import io.holdfast.lock.redis.internal.connection.RedisAddress;
 import io.holdfast.lock.redis.internal.failover.Route;
 import io.lettuce.core.RedisClient;

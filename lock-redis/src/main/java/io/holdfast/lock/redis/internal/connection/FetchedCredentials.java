@@ -1,14 +1,19 @@
-package io.holdfast.lock.redis.internal.startup;
+package io.holdfast.lock.redis.internal.connection;
 
 import io.holdfast.lock.engine.runtime.Engine;
 import io.holdfast.lock.engine.runtime.Stages;
 import io.holdfast.lock.spi.BlockingWait;
 import io.lettuce.core.ConnectionBuilder;
+import io.lettuce.core.RedisClient;
 import io.lettuce.core.RedisCredentials;
 import io.lettuce.core.RedisCredentialsProvider;
 import io.lettuce.core.RedisURI;
+import io.lettuce.core.StatefulRedisConnectionImpl;
 import io.lettuce.core.Subscription;
+import io.lettuce.core.api.StatefulRedisConnection;
+import io.lettuce.core.codec.StringCodec;
 import io.lettuce.core.protocol.RedisHandshakeHandler;
+import io.lettuce.core.pubsub.StatefulRedisPubSubConnection;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
@@ -24,6 +29,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -37,14 +43,21 @@ import reactor.core.publisher.Flux;
  * application may keep busy. Lettuce 7 also waits for the provider in {@code RedisURI.toString},
  * without a timeout, on the I/O or timer thread that connects. Since that version, even the
  * provider of a plain password is not immediate.
+ *
+ * <p>Holdfast's own clients fetch credentials for each socket, because a cluster client opens its
+ * sockets itself. An application's client must not be changed, so {@link #connect} passes it
+ * another URI.
  */
 @SuppressWarnings("deprecation") // Lettuce 6 has only RedisCredentialsProvider.
-final class FetchedCredentials
+public final class FetchedCredentials
     implements RedisCredentialsProvider.ImmediateRedisCredentialsProvider {
 
   private static final Logger LOG = LoggerFactory.getLogger(FetchedCredentials.class);
   private static final AttributeKey<RedisCredentialsProvider> PROVIDER =
       AttributeKey.valueOf("holdfast.credentials");
+
+  /** The time that a provider gets in addition to the timeout of the handshake. */
+  private static final Duration EXTRA_TIME = Duration.ofMinutes(1);
 
   private final RedisCredentialsProvider source;
   private final AtomicBoolean hasWarned = new AtomicBoolean();
@@ -54,27 +67,67 @@ final class FetchedCredentials
     this.source = source;
   }
 
-  /** Returns the URI and its Sentinels, except for those with an immediate provider. */
-  static Stream<RedisURI> neededBy(RedisURI uri) {
-    return Stream.concat(Stream.of(uri), uri.getSentinels().stream())
-        .filter(
-            one -> !(one.getCredentialsProvider() instanceof ImmediateRedisCredentialsProvider));
+  /** Returns whether the provider of the URI is not immediate. */
+  public static boolean areNeededBy(RedisURI uri) {
+    return !(uri.getCredentialsProvider() instanceof ImmediateRedisCredentialsProvider);
+  }
+
+  /** Opens a connection for commands, with any client. */
+  public static CompletionStage<StatefulRedisConnection<String, String>> connect(
+      RedisClient client, RedisURI uri) {
+    return open(client, uri, ready -> client.connectAsync(StringCodec.UTF8, ready));
+  }
+
+  /** Opens a connection for messages, with any client. */
+  public static CompletionStage<StatefulRedisPubSubConnection<String, String>> connectPubSub(
+      RedisClient client, RedisURI uri) {
+    return open(client, uri, ready -> client.connectPubSubAsync(StringCodec.UTF8, ready));
+  }
+
+  private static <C> CompletionStage<C> open(
+      RedisClient client, RedisURI uri, Function<RedisURI, CompletionStage<C>> connect) {
+    if (!areNeededBy(uri)) {
+      return connect.apply(uri);
+    }
+    FetchedCredentials provider = new FetchedCredentials(uri.getCredentialsProvider());
+    RedisURI copy = RedisURI.builder(uri).withAuthentication(provider).build();
+    return Timeouts.copy(
+            ConnectThread.call(provider::fetch)
+                .thenCompose(result -> result.thenAccept(provider::use)),
+            new NettyTimeSource(client.getResources().timer()),
+            uri.getTimeout().plus(EXTRA_TIME),
+            late -> late.completeExceptionally(new TimeoutException()))
+        .thenComposeAsync(fetched -> connect.apply(copy), ConnectThread::start)
+        .thenApply(
+            connection -> {
+              // If the client reconnects by itself, the fetched credentials may have expired.
+              if (connection instanceof StatefulRedisConnectionImpl<?, ?> opened) {
+                opened.getConnectionState().apply(uri);
+              }
+              return connection;
+            });
   }
 
   /**
-   * Replaces the providers of the URIs, and waits up to a minute for their first results. The first
-   * call of a provider can take longer than a handshake may. It runs on the calling thread, because
-   * it may need a lock of that thread, such as the lock under which Spring creates beans.
+   * Replaces the providers of the URIs, and waits up to {@link #EXTRA_TIME} for their first
+   * results. The first call of a provider can take longer than a handshake may. It runs on the
+   * calling thread, because it may need a lock of that thread, such as the lock under which Spring
+   * creates beans.
    */
-  static void install(List<RedisURI> uris) {
+  public static void install(List<RedisURI> uris) {
     List<CompletableFuture<?>> results = new ArrayList<>();
-    for (RedisURI uri : uris.stream().flatMap(FetchedCredentials::neededBy).toList()) {
+    List<RedisURI> notImmediate =
+        uris.stream()
+            .flatMap(one -> Stream.concat(Stream.of(one), one.getSentinels().stream()))
+            .filter(FetchedCredentials::areNeededBy)
+            .toList();
+    for (RedisURI uri : notImmediate) {
       FetchedCredentials provider = new FetchedCredentials(uri.getCredentialsProvider());
       uri.setCredentialsProvider(provider);
       results.add(provider.fetch().thenAccept(provider::use).toCompletableFuture());
     }
     try {
-      BlockingWait.get(Stages.allOf(results.stream()), RedisURI.DEFAULT_TIMEOUT_DURATION);
+      BlockingWait.get(Stages.allOf(results.stream()), EXTRA_TIME);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } catch (ExecutionException | TimeoutException e) {
@@ -83,7 +136,7 @@ final class FetchedCredentials
   }
 
   /** Marks the sockets of a connection with its provider, including those of later reconnects. */
-  static void attach(ConnectionBuilder connection, RedisURI uri) {
+  public static void attach(ConnectionBuilder connection, RedisURI uri) {
     connection.bootstrap().attr(PROVIDER, uri.getCredentialsProvider());
   }
 
@@ -94,7 +147,7 @@ final class FetchedCredentials
    * @param retryInterval the time without a result after which the provider is called again. The
    *     handshake of an application's client may time out only after its leases have expired
    */
-  static void beforeHandshake(Channel socket, Executor threads, Duration retryInterval) {
+  public static void beforeHandshake(Channel socket, Executor threads, Duration retryInterval) {
     if (socket.attr(PROVIDER).get() instanceof FetchedCredentials provider) {
       String lettuce = socket.pipeline().context(RedisHandshakeHandler.class).name();
       socket.pipeline().addBefore(lettuce, null, provider.new Gate(threads, retryInterval));
