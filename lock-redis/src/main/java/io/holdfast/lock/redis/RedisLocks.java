@@ -155,7 +155,7 @@ public final class RedisLocks {
      *
      * <p>The provider may block, unless it is an {@code ImmediateRedisCredentialsProvider}. It is
      * called again if it has not answered within half of the connect timeout. Only its first answer
-     * may take up to a minute.
+     * may take up to a minute, with Lettuce 7 or newer.
      *
      * @param credentials the provider for all servers. With {@link #client(RedisClient)} it
      *     replaces the credentials of that client, for locks only

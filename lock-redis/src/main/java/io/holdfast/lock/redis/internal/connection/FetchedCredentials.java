@@ -56,8 +56,12 @@ public final class FetchedCredentials
   private static final AttributeKey<RedisCredentialsProvider> PROVIDER =
       AttributeKey.valueOf("holdfast.credentials");
 
-  /** The time that a provider gets in addition to the timeout of the handshake. */
-  private static final Duration EXTRA_TIME = Duration.ofMinutes(1);
+  /**
+   * The time that a provider gets in addition to the timeout of the handshake. Programs on Lettuce
+   * 7 may rely on its wait in {@code toString}, and those on Lettuce 6 on a start that ends in
+   * time.
+   */
+  private static final Duration EXTRA_TIME = isLettuce6() ? Duration.ZERO : Duration.ofMinutes(1);
 
   private final RedisCredentialsProvider source;
   private final AtomicBoolean hasWarned = new AtomicBoolean();
@@ -65,6 +69,11 @@ public final class FetchedCredentials
 
   private FetchedCredentials(RedisCredentialsProvider source) {
     this.source = source;
+  }
+
+  /** A repackaged application has no manifest with the version, but a plain password shows it. */
+  private static boolean isLettuce6() {
+    return !areNeededBy(RedisURI.create("redis://:password@localhost"));
   }
 
   /** Returns whether the provider of the URI is not immediate. */
@@ -124,7 +133,9 @@ public final class FetchedCredentials
     for (RedisURI uri : notImmediate) {
       FetchedCredentials provider = new FetchedCredentials(uri.getCredentialsProvider());
       uri.setCredentialsProvider(provider);
-      results.add(provider.fetch().thenAccept(provider::use).toCompletableFuture());
+      if (!EXTRA_TIME.isZero()) {
+        results.add(provider.fetch().thenAccept(provider::use).toCompletableFuture());
+      }
     }
     try {
       BlockingWait.get(Stages.allOf(results.stream()), EXTRA_TIME);
