@@ -51,6 +51,8 @@ record ApplicationClient(
           address,
           client.getClass().getName());
     }
+    // Waits for a slow first token, which would not arrive within the timeout below.
+    FetchedCredentials.install(settings.copyUris().get(0).getSentinels());
     // Lettuce's default of a minute would let connections to a silent Sentinel pile up.
     Duration timeout = copies.options().connectTimeout();
     uri.getSentinels().forEach(sentinel -> sentinel.setTimeout(timeout));
