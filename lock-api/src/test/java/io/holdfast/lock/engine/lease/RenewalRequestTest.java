@@ -167,6 +167,16 @@ class RenewalRequestTest {
   }
 
   @Test
+  void renewedLease_whoseLockWasNotShortened_shortensItWithTheNextRenewal() {
+    renew(acquire(LockOptions.defaults()), 12);
+    reply(RenewalReply.NOT_SHORTENED);
+
+    runtime.advance(ofSeconds(4));
+
+    assertThat(lastRenewal().mayShorten()).isTrue();
+  }
+
+  @Test
   void fixedLease_whoseLockWasNotShortened_shortensItLater_andKeepsItsEnd() {
     Lease lease = acquire(FIXED);
     renew(lease, 12);

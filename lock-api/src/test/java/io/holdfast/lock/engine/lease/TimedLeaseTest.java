@@ -143,4 +143,14 @@ class TimedLeaseTest {
 
     assertHeldFor(Duration.ofMinutes(1));
   }
+
+  /** A quorum ignores a restarted master only for its longest lease time. */
+  @Test
+  void lock_forLongerThanTheBackendAccepts_isNeverValidForLonger() throws Exception {
+    TimedLease timed = acquire(client(QUORUM_LIMIT), Duration.ofMinutes(10));
+
+    runtime.advance(Duration.ofMinutes(1));
+
+    assertThat(timed.lease().validity()).isPositive().isLessThan(QUORUM_LIMIT);
+  }
 }
