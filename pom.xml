@@ -137,6 +137,9 @@
 
     <!-- The profile "ci" measures coverage, and runs the tests that the share needs. -->
     <jacoco.skip>true</jacoco.skip>
+    <!-- The classes of a module that PIT mutates, and the tests that must notice it. -->
+    <pit.classes>none</pit.classes>
+    <pit.tests>none</pit.tests>
     <!-- Filled by JaCoCo where a module uses it. -->
     <argLine></argLine>
 
@@ -593,9 +596,31 @@
             </execution>
           </executions>
         </plugin>
+        <plugin>
+          <!-- Mutation testing of the code that decides who holds a lock. No build runs it: see CONTRIBUTING.md. -->
+          <groupId>org.pitest</groupId>
+          <artifactId>pitest-maven</artifactId>
+          <!-- With 1.30, a test that interrupts its own thread can lose the interrupt status. -->
+          <version>1.22.1</version>
+          <configuration>
+            <targetClasses>${pit.classes}</targetClasses>
+            <targetTests>${pit.tests}</targetTests>
+            <!-- PIT repeats the tests for each mutant, so it omits those that take seconds. -->
+            <excludedTestClasses>*SimulationTest,*ArchitectureTest,*.OverloadTest,*.CloseWithManyLeasesTest</excludedTestClasses>
+            <failWhenNoMutations>false</failWhenNoMutations>
+            <parseSurefireArgLine>false</parseSurefireArgLine>
+            <jvmArgs>-XX:+UseSerialGC,-XX:TieredStopAtLevel=1</jvmArgs>
+          </configuration>
+          <dependencies>
+            <dependency>
+              <groupId>org.pitest</groupId>
+              <artifactId>pitest-junit5-plugin</artifactId>
+              <version>1.2.3</version>
+            </dependency>
+          </dependencies>
+        </plugin>
       </plugins>
     </pluginManagement>
-
     <plugins>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>

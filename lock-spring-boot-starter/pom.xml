@@ -29,6 +29,8 @@
     <spring-integration.version>7.2.0</spring-integration.version>
     <!-- A second JVM would load Spring once more. -->
     <test.forks>1</test.forks>
+    <pit.classes>*.job.JobRecord*</pit.classes>
+    <pit.tests>*.job.*Test</pit.tests>
   </properties>
 
   <dependencyManagement>
