@@ -36,11 +36,11 @@ class RoleSwapSimulationTest {
           .build();
 
   /** The planted bug: scripts publish to a waiter before they count its subscribers. */
-  private static final String COUNTED_FIRST = "> now and listens(inbox) then";
+  private static final String COUNTED_FIRST = "isSubscribed(lock, inbox) then\n      notifyWaiter(";
 
   private static final String PUBLISHED_FIRST =
-      "> now and redis.call('PUBLISH', inbox,"
-          + " string.format('%.0f %.0f %s', now, now, value)) > 0 then";
+      "redis.call('PUBLISH', inbox,"
+          + " string.format('%.0f %.0f %s', now, now, value)) > 0 then notifyWaiter(";
 
   @Test
   void lock_acrossRoleSwaps_hasOneHolder() {
@@ -62,7 +62,7 @@ class RoleSwapSimulationTest {
           new World(
               seed,
               text -> {
-                if (text.contains("local function nextInLine")) {
+                if (text.contains("local function handOver(")) {
                   assertThat(text).contains(COUNTED_FIRST);
                 }
                 return text.replace(COUNTED_FIRST, PUBLISHED_FIRST);
