@@ -54,6 +54,12 @@
       <artifactId>lock-test-server</artifactId>
     </dependency>
     <dependency>
+      <!-- The tests compile classes of the libraries again, with planted bugs. -->
+      <groupId>com.google.errorprone</groupId>
+      <artifactId>error_prone_annotations</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <groupId>org.junit.jupiter</groupId>
       <artifactId>junit-jupiter</artifactId>
       <scope>test</scope>
