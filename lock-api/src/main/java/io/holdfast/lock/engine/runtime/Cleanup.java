@@ -49,12 +49,17 @@ public final class Cleanup {
 
   private final LockBackend backend;
   private final TimerQueue timers;
-
-  /** Not that of acquisitions, because retries for a silent master would use up their permits. */
   private final RequestLimiter limiter;
 
   /** A limit of their own, so that releases of leases do not wait behind waiters. */
   private final RequestLimiter leaseLimiter;
+
+  /**
+   * For releases after a failed request, so that a silent master does not delay acquisitions. Other
+   * withdrawals share the limit of acquisitions, because two full limits would overload a slow
+   * server.
+   */
+  private final RequestLimiter retryLimiter;
 
   private final Set<PendingRelease> pendingReleases = ConcurrentHashMap.newKeySet();
 
@@ -64,9 +69,10 @@ public final class Cleanup {
   /** The batch that is being collected or sent. A client has one, when it closes. */
   private volatile @Nullable Batch currentBatch;
 
-  Cleanup(LockBackend backend, TimerQueue timers) {
-    this.limiter = new RequestLimiter(timers, backend.requestTimeout());
+  Cleanup(LockBackend backend, TimerQueue timers, RequestLimiter limiter) {
+    this.limiter = limiter;
     this.leaseLimiter = new RequestLimiter(timers, backend.requestTimeout());
+    this.retryLimiter = new RequestLimiter(timers, backend.requestTimeout());
     this.backend = backend;
     this.timers = timers;
   }
@@ -84,7 +90,7 @@ public final class Cleanup {
    * for the second release; then such a grant expires after its lease time.
    */
   public void release(LeaseKey key, boolean hasLostReply) {
-    new ReleaseRetry(key, hasLostReply).next();
+    new ReleaseRetry(key, hasLostReply).send(hasLostReply ? retryLimiter : limiter);
   }
 
   /** A request that may free a lock. Closing the client waits for its end. */
@@ -353,13 +359,13 @@ public final class Cleanup {
       this.key = key;
       this.isRepeated = isRepeated;
       this.expiresAt = timers.nanoTime() + key.leaseTime().toNanos();
-      this.retryTimer = timers.newTimer(this::next);
+      this.retryTimer = timers.newTimer(() -> send(retryLimiter));
       this.pending = expectRelease(); // Last, because nothing would end it if this throws.
     }
 
-    void next() {
+    void send(RequestLimiter limit) {
       CompletionStage<ReleaseReply> sent =
-          batchOfThisThread() == null ? limiter.send(() -> releaseOnce(key)) : releaseOnce(key);
+          batchOfThisThread() == null ? limit.send(() -> releaseOnce(key)) : releaseOnce(key);
       sent.whenComplete((reply, failure) -> onReply(failure));
     }
 

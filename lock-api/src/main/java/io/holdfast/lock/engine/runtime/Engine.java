@@ -70,7 +70,7 @@ public final class Engine {
     this.backoff = new Backoff(random);
     this.limiter = new RequestLimiter(timers, backend.requestTimeout());
     this.blockingLimiter = new RequestLimiter(timers, backend.requestTimeout());
-    this.cleanup = new Cleanup(backend, timers);
+    this.cleanup = new Cleanup(backend, timers, limiter);
     this.losses = new LossLog(timers);
   }
 

@@ -12,10 +12,10 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Limits how many requests of waiters are in flight: acquisitions and polls. Further ones wait
- * here, and not on the connection, where they would use up their timeout and delay everything
- * behind them. Blocking calls, withdrawals and releases of leases have instances of their own, and
- * the watchdog paces the renewals.
+ * Limits how many requests of waiters are in flight: acquisitions, polls and withdrawals. Further
+ * ones wait here, and not on the connection, where they would use up their timeout and delay
+ * everything behind them. Blocking calls, releases of leases and releases after a failure have
+ * instances of their own, and the watchdog paces the renewals.
  *
  * <p>While there is a backlog, the limit is half the number of replies in the last quarter of the
  * request timeout. So a request takes about an eighth of it, however slow the server or this

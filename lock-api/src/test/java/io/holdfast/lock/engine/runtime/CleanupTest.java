@@ -14,7 +14,8 @@ class CleanupTest {
 
   private final ScriptedBackend backend = new ScriptedBackend();
   private final TimerQueue timers = new TimerQueue(new VirtualRuntime());
-  private final Cleanup cleanup = new Cleanup(backend, timers);
+  private final Cleanup cleanup =
+      new Cleanup(backend, timers, new RequestLimiter(timers, backend.requestTimeout()));
 
   private static LeaseKey key(String lockName) {
     return new LeaseKey(lockName, "token", Duration.ofSeconds(30), Duration.ZERO);
