@@ -170,11 +170,12 @@
       Which tags run. Tests without one of these tags always run.
 
         ci      costly, but every change must pass it    runs with -Pci or -Pall, or if -Dtest names the test
+        lint    rules for the structure of the code      runs whenever "ci" does
         slow    long, and repeats a fact                 runs with -Pall, or if -Dtest names the test
         others  take minutes                             a module's profile of the same name runs only that tag
     -->
     <excludedGroups>${excluded.ci},${excluded.slow},chaos,failover,mutants,states</excludedGroups>
-    <excluded.ci>ci</excluded.ci>
+    <excluded.ci>ci,lint</excluded.ci>
     <excluded.slow>slow</excluded.slow>
     <holdfast.all>false</holdfast.all>
 

@@ -38,6 +38,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 @Timeout(value = 5, unit = MINUTES)
 @ExtendWith(QuorumWarmUp.class)
 @Execution(ExecutionMode.CONCURRENT) // Each test has its own servers, and mostly waits.
+@Tag("ci")
 class QuorumAdminIT {
 
   private static final LockOptions PATIENT =
@@ -181,7 +182,6 @@ class QuorumAdminIT {
   }
 
   @Test
-  @Tag("ci")
   void forceRelease_ofALockOnOneNode_hasATokenBelowThatOfOtherNodes() throws Exception {
     try (Lease lease = heldByBilling()) {
       onNode(2, node -> node.incrby("holdfast:fence", Duration.ofHours(1).toNanos() / 1_000));

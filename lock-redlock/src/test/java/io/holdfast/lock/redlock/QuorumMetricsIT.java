@@ -8,7 +8,6 @@ import io.holdfast.lock.ReleaseResult;
 import io.holdfast.server.embedded.InMemoryRedis;
 import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.MeterRegistry;
-import io.micrometer.core.instrument.Tag;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -20,6 +19,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.parallel.Execution;
@@ -27,6 +27,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 
 @ExtendWith(QuorumWarmUp.class)
 @Execution(ExecutionMode.CONCURRENT) // Each test has its own servers, and mostly waits.
+@Tag("ci")
 class QuorumMetricsIT {
 
   private final List<InMemoryRedis> servers =
@@ -138,7 +139,7 @@ class QuorumMetricsIT {
                     row(
                         id.getName(),
                         id.getType(),
-                        id.getTags().stream().map(Tag::getKey).toList()))
+                        id.getTags().stream().map(tag -> tag.getKey()).toList()))
             .distinct()
             .toList();
     List<String> declared =

@@ -25,6 +25,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 /** The lock contract on real masters, with the Redis user that the documentation recommends. */
 @EnabledIf("io.holdfast.server.testing.RealRedis#isAvailable")
 @ExtendWith(QuorumWarmUp.class)
+@Tag("ci")
 class RealContractIT {
 
   /** A quorum of three and one of five, which must not share masters. */

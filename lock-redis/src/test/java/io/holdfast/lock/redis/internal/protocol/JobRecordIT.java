@@ -20,9 +20,11 @@ import java.time.Duration;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The record of a scheduled job, as the documented user with the minimal permissions. */
+@Tag("ci")
 class JobRecordIT {
 
   @Nested

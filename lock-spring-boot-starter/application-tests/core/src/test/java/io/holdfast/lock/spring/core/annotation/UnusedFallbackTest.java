@@ -6,6 +6,7 @@ import io.holdfast.lock.spring.DistributedLock;
 import io.holdfast.lock.spring.LockFailureHandler;
 import io.holdfast.lock.spring.OnFailure;
 import io.holdfast.lock.spring.core.LockFixture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -15,6 +16,7 @@ import org.springframework.boot.test.system.OutputCaptureExtension;
 
 /** A fallback or handler that no failure policy selects. */
 @ExtendWith(OutputCaptureExtension.class)
+@Tag("ci")
 class UnusedFallbackTest extends LockFixture {
 
   private static final String WARNING = "is never called";

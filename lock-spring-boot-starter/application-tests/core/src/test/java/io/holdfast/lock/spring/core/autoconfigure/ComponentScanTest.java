@@ -9,6 +9,7 @@ import io.holdfast.lock.spring.autoconfigure.LockAnnotationAutoConfiguration;
 import io.holdfast.lock.spring.autoconfigure.LockAutoConfiguration;
 import io.holdfast.lock.spring.core.Bare;
 import io.holdfast.lock.spring.core.LockFixture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.springframework.boot.autoconfigure.AutoConfigurationExcludeFilter;
@@ -21,6 +22,7 @@ import org.springframework.context.annotation.FilterType;
 
 /** Applications whose component scan includes the starter. */
 @ExtendWith(OutputCaptureExtension.class)
+@Tag("ci")
 class ComponentScanTest extends LockFixture {
 
   /** A scan of io.holdfast would also find the tests. */

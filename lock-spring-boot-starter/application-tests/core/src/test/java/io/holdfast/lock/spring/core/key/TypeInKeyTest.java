@@ -4,11 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.lock.spring.DistributedLock;
 import io.holdfast.lock.spring.core.LockFixture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.util.ClassUtils;
 
 /** Keys that refer to a class of the application. */
+@Tag("ci")
 class TypeInKeyTest extends LockFixture {
 
   interface Region {}

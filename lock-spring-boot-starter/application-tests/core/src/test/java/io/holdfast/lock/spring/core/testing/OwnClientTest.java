@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.holdfast.lock.LockClient;
 import io.holdfast.lock.spring.core.LockFixture;
 import io.holdfast.lock.spring.test.AutoConfigureInMemoryLocks;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -17,6 +18,7 @@ import org.springframework.test.context.TestPropertySource;
 
 /** A test with in-memory locks, in an application that defines its own client. */
 @ExtendWith(OutputCaptureExtension.class)
+@Tag("ci")
 class OwnClientTest extends LockFixture {
 
   private static final String WARNING = "does not replace the application's own LockClient bean";

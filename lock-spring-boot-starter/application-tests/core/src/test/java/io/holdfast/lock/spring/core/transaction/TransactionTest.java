@@ -10,6 +10,7 @@ import io.holdfast.lock.spring.core.LockFixture;
 import java.util.ArrayList;
 import java.util.List;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
@@ -27,6 +28,7 @@ import org.springframework.transaction.support.TransactionTemplate;
 
 /** The order of locks and transactions. */
 @ExtendWith(OutputCaptureExtension.class)
+@Tag("ci")
 public class TransactionTest extends LockFixture {
 
   /** Records whether the lock was free whenever a transaction began or ended. */
