@@ -23,6 +23,8 @@
     <reactor.version>3.6.6</reactor.version>
     <!-- MySQL's own driver, for the fencing tests. That of the newest Spring Boot. -->
     <mysql.version>26.10.0</mysql.version>
+    <!-- The contract tests mostly wait. -->
+    <test.parallelism>8</test.parallelism>
     <pit.classes>*.engine.lease.*,*.fencing.*</pit.classes>
     <pit.tests>*.engine.lease.*Test,*.engine.locks.*Test,*.fencing.*Test</pit.tests>
   </properties>

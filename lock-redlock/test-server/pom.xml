@@ -181,6 +181,9 @@
         failover and a synchronisation take beside a real server: minutes.
       -->
       <id>failover</id>
+      <properties>
+        <excluded.ci>none</excluded.ci>
+      </properties>
       <build>
         <plugins>
           <plugin>

@@ -17,6 +17,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
 
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.condition.EnabledIf;
 @EnabledIf(
     value = "io.holdfast.lock.fencing.PostgresCluster#isAvailable",
     disabledReason = "PostgreSQL is not installed")
+@Tag("ci")
 class PostgresFencingGuardIT extends FencingGuardContract
     implements CheckTimeoutContract, OldRowsContract, OutdatedSnapshotContract {
 

@@ -15,6 +15,7 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -22,6 +23,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * A cluster under load, while links break, nodes are isolated, crash and restart with their files,
  * and operators trigger failovers. {@link Seeds} describes how to run more schedules or repeat one.
  */
+@Tag("ci")
 class ClusterSimulationTest {
 
   private static final int SEEDS = 5;

@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.holdfast.server.testing.VirtualClient;
 import java.time.Duration;
 import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Behavior of cluster nodes among themselves. */
+@Tag("ci")
 class ClusterTest {
 
   private static final Duration MINUTE = Duration.ofMinutes(1);

@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -18,6 +19,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * A background save contains the keys as they were when it started, whatever commands run
  * meanwhile. {@code -Dholdfast.seeds=1000} sets the number of schedules.
  */
+@Tag("ci")
 class SnapshotSimulationTest {
 
   private static final Duration SLICE = Duration.ofNanos(10_000);

@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -16,6 +17,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * and servers and Sentinels crash and restart. {@link Seeds} describes how to run more schedules or
  * repeat one.
  */
+@Tag("ci")
 class SentinelSimulationTest {
 
   private static final int SEEDS = 50;

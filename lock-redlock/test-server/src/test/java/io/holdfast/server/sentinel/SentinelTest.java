@@ -4,9 +4,11 @@ import static io.holdfast.server.sentinel.SentinelFleet.MASTER;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Monitoring, agreement and failover, in virtual time. */
+@Tag("ci")
 class SentinelTest {
 
   private static final Duration FAILOVER_TIME = Duration.ofSeconds(40);

@@ -10,11 +10,13 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.logging.Logger;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
+@Tag("ci")
 class AppendOnlyTest {
 
   private static final String DIRECTORY = "/data/appendonlydir/";

@@ -11,12 +11,14 @@ import java.util.Arrays;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Truncated files and flipped bits: every detectable error is repaired as documented, or reported
  * with file name and offset.
  */
+@Tag("ci")
 class DamagedFilesTest {
 
   private static final String DIRECTORY = "/data/appendonlydir/";

@@ -2,9 +2,11 @@ package io.holdfast.server.scripting.lua;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
+@Tag("ci")
 class LuaSnippetsTest {
 
   @ParameterizedTest

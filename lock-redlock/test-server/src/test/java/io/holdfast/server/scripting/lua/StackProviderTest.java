@@ -8,10 +8,12 @@ import io.holdfast.server.bytes.Bytes;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+@Tag("ci")
 class StackProviderTest {
 
   private final List<Thread> threads = new CopyOnWriteArrayList<>();

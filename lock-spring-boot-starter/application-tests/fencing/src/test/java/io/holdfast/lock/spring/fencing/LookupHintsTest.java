@@ -10,6 +10,7 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.aot.hint.RuntimeHints;
 import org.springframework.aot.hint.RuntimeHintsRegistrar;
@@ -23,6 +24,7 @@ import org.springframework.util.StringUtils;
  * Compares the lookups in the starter's sources with its hints for native images. This module has
  * the drivers, Hibernate and MyBatis, whose members the starter looks up.
  */
+@Tag("ci")
 class LookupHintsTest {
 
   private static final Path SOURCES = Path.of("lock-spring-boot-starter", "src", "main", "java");

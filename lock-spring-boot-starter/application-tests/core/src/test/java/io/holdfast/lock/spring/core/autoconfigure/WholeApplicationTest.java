@@ -13,6 +13,7 @@ import io.micrometer.observation.GlobalObservationConvention;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
@@ -24,6 +25,7 @@ import org.springframework.scheduling.annotation.Async;
 import org.springframework.scheduling.annotation.EnableAsync;
 
 /** An application that uses Spring Boot's auto-configuration without any configuration of locks. */
+@Tag("ci")
 class WholeApplicationTest extends LockFixture {
 
   private static final int FIRST_WITH_VIRTUAL_THREADS = 21;
