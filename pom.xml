@@ -177,6 +177,8 @@
     <excludedGroups>${excluded.ci},${excluded.slow},chaos,failover,mutants,states</excludedGroups>
     <excluded.ci>ci,lint</excluded.ci>
     <excluded.slow>slow</excluded.slow>
+    <!-- True unless the tag "ci" runs. The examples and most application tests then start no test JVM at all. -->
+    <quick>true</quick>
     <holdfast.all>false</holdfast.all>
 
     <!-- Test JVMs are short-lived, and several share the cores: one garbage collector thread, and the quick compiler. -->
@@ -773,6 +775,7 @@
       <!-- Also the tests tagged "ci", the coverage of branches, and the check of signatures.txt. -->
       <id>ci</id>
       <properties>
+        <quick>false</quick>
         <excluded.ci>none</excluded.ci>
         <jacoco.skip>false</jacoco.skip>
         <signatures.skip>${skipTests}</signatures.skip>
@@ -782,6 +785,7 @@
       <!-- Also the slow tests, and more seeds in simulations. -->
       <id>all</id>
       <properties>
+        <quick>false</quick>
         <excluded.ci>none</excluded.ci>
         <excluded.slow>none</excluded.slow>
         <holdfast.all>true</holdfast.all>
@@ -812,6 +816,7 @@
         <jacoco.skip>true</jacoco.skip>
         <signatures.skip>true</signatures.skip>
         <unit.tests.skip>true</unit.tests.skip>
+        <quick>false</quick>
         <excluded.ci>none</excluded.ci>
         <excluded.slow>none</excluded.slow>
       </properties>
@@ -851,6 +856,7 @@
         <jacoco.skip>true</jacoco.skip>
         <signatures.skip>true</signatures.skip>
         <unit.tests.skip>${skipTests}</unit.tests.skip>
+        <quick>false</quick>
         <excluded.ci>none</excluded.ci>
         <excluded.slow>none</excluded.slow>
       </properties>

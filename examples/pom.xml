@@ -37,6 +37,7 @@
   </modules>
 
   <properties>
+    <skipTests>${quick}</skipTests>
     <test.forks>1</test.forks>
     <maven.deploy.skip>true</maven.deploy.skip>
     <maven.javadoc.skip>true</maven.javadoc.skip>

@@ -92,6 +92,7 @@
       <!-- A million schedules from a fresh seed: ten minutes on two idle cores. -->
       <id>simulation</id>
       <properties>
+        <quick>false</quick>
         <excludedGroups>none</excludedGroups>
         <groups>simulation</groups>
         <simulation.schedules>1000000</simulation.schedules>
@@ -102,6 +103,7 @@
       <!-- All planted bugs, each compiled and searched for. -->
       <id>mutants</id>
       <properties>
+        <quick>false</quick>
         <excludedGroups>none</excludedGroups>
         <groups>mutants</groups>
       </properties>

@@ -16,6 +16,8 @@
   <description>All features of the starter that need no database, on the newest Spring Boot.</description>
 
   <properties>
+    <!-- The quick build runs one application for each annotation. -->
+    <skipTests>false</skipTests>
     <!-- The longest suite of the build. -->
     <test.forks>3</test.forks>
   </properties>

@@ -25,7 +25,6 @@ import org.springframework.context.ConfigurableApplicationContext;
  * The service in this process, and the demo with two real processes for a shorter time than usual.
  */
 @Timeout(value = 20, unit = TimeUnit.MINUTES) // Applications start slowly on a busy machine.
-@Tag("ci")
 class OrderServiceIT {
 
   @Test

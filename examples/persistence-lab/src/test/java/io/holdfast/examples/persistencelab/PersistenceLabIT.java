@@ -16,7 +16,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-@Tag("ci")
 class PersistenceLabIT {
 
   private static final Duration LEASE_TIME = Duration.ofSeconds(30);
@@ -75,6 +74,7 @@ class PersistenceLabIT {
 
   @Test
   @Timeout(value = 10, unit = TimeUnit.MINUTES)
+  @Tag("ci")
   void lock_onAServerThatSyncsEachWrite_outlastsARestartWithinItsLeaseTime(@TempDir Path dir)
       throws InterruptedException {
     long start = System.nanoTime();

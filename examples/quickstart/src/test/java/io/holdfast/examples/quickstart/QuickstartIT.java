@@ -21,7 +21,6 @@ import org.junit.jupiter.api.Timeout;
 
 /** The complete demo with real worker processes and fewer updates than by default. */
 @Timeout(value = 10, unit = TimeUnit.MINUTES) // Processes start slowly on a busy machine.
-@Tag("ci")
 class QuickstartIT {
 
   private static final Duration TIME_LIMIT = Duration.ofMinutes(5);

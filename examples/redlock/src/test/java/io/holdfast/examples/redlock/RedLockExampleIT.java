@@ -16,7 +16,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 @Timeout(value = 10, unit = TimeUnit.MINUTES) // The demo is slow on a busy machine.
-@Tag("ci")
 class RedLockExampleIT {
 
   private final ByteArrayOutputStream out = new ByteArrayOutputStream();

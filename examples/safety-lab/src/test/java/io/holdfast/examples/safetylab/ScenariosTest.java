@@ -16,7 +16,6 @@ import org.junit.jupiter.api.Timeout;
  * Redlock with fencing, in this order.
  */
 @Timeout(value = 10, unit = TimeUnit.MINUTES) // They compute for long on a busy machine.
-@Tag("ci")
 class ScenariosTest {
 
   private static final long[] SEEDS =
@@ -33,6 +32,7 @@ class ScenariosTest {
   }
 
   @Test
+  @Tag("ci")
   void longWork_isSafeWithAWatchdog() {
     assertVerdicts(Scenario.LONG_WORK, DATA_LOST, EXCLUSIVE, EXCLUSIVE, EXCLUSIVE, EXCLUSIVE);
   }
@@ -55,6 +55,7 @@ class ScenariosTest {
   }
 
   @Test
+  @Tag("ci")
   void longPause_isSafeOnlyWithFencing() {
     assertVerdicts(Scenario.LONG_PAUSE, DATA_LOST, DATA_LOST, REFUSED, DATA_LOST, REFUSED);
   }

@@ -10,7 +10,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-@Tag("ci")
 class MainTest {
 
   private static final String SPEC = "../../../docs/spec/";
@@ -41,11 +40,13 @@ class MainTest {
 
   /** In the other file a lease is valid for one tick, so that no renewal can extend it. */
   @Test
+  @Tag("ci")
   void quorum_whoseRestartedMastersConfirmRenewals_keepsItsInvariants() {
     assertThat(check(SPEC + "RedLockRenewed.cfg", "MaxTime=2")).isZero();
   }
 
   @Test
+  @Tag("ci")
   void quorum_withAForcedReleaseAndAnOldSnapshot_keepsItsInvariants() {
     assertThat(check(SPEC + "RedLockForced.cfg", "MaxTime=2", "MaxRestarts=1")).isZero();
   }

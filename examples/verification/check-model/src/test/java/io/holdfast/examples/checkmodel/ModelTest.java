@@ -8,12 +8,10 @@ import java.nio.file.Path;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Tests that the Java model is the same as the TLA+ model. */
-@Tag("ci")
 class ModelTest {
 
   private static final Path SPEC = Path.of("..", "..", "..", "docs", "spec", "RedLock.tla");

@@ -12,7 +12,6 @@ import io.holdfast.lock.spring.OnFailure;
 import io.holdfast.server.embedded.InMemoryRedis;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.springframework.boot.WebApplicationType;
@@ -22,7 +21,6 @@ import org.springframework.context.ConfigurableApplicationContext;
 
 /** Runs the fallback of docs/recipes.md, and the cleanup between tests of docs/spring.md. */
 @Timeout(value = 10, unit = MINUTES) // Applications start, perhaps on a busy machine.
-@Tag("ci")
 class FrequentCasesIT {
 
   @EnableAutoConfiguration

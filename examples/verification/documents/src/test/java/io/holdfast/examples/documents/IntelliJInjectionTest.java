@@ -5,11 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.holdfast.lock.spring.DistributedLock;
 import java.util.regex.Pattern;
 import javax.xml.parsers.DocumentBuilderFactory;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The language injection for IntelliJ IDEA fits the annotation. The IDE itself is not run. */
-@Tag("ci")
 class IntelliJInjectionTest {
 
   private static String textOf(String element) throws Exception {

@@ -37,7 +37,6 @@ import java.util.concurrent.Executor;
 import javax.sql.DataSource;
 import org.assertj.core.api.ThrowingConsumer;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
@@ -52,7 +51,6 @@ import org.springframework.transaction.annotation.EnableTransactionManagement;
 import org.springframework.transaction.support.TransactionTemplate;
 
 /** Runs the samples of docs/mistakes.md in an application that refuses mistakes. */
-@Tag("ci")
 class MistakesIT {
 
   @EnableTransactionManagement

@@ -36,7 +36,6 @@ import org.springframework.core.io.DefaultResourceLoader;
 
 /** Runs the classes and the configuration from the README, on a test server. */
 @Timeout(value = 10, unit = MINUTES) // Applications start, perhaps on a busy machine.
-@Tag("ci")
 class ReadmeIT {
 
   /** Within it a server replies on a machine that is busy with other tests. */
@@ -82,6 +81,7 @@ class ReadmeIT {
   }
 
   @Test
+  @Tag("ci")
   void springService_doesNotRunWhileAnotherHoldsItsLock() throws Exception {
     try (InMemoryRedis redis = InMemoryRedis.start();
         URLClassLoader classes = compile(redis);

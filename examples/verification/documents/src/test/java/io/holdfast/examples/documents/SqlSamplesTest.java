@@ -12,11 +12,9 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Runs the SQL in the documents. OldRowsContract runs the statements that need a real database. */
-@Tag("ci")
 class SqlSamplesTest {
 
   private Connection connection;

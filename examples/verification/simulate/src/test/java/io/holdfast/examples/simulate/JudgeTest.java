@@ -4,11 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
 import java.util.List;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Two clients wait for a lock on one server, and the second one gets it first. */
-@Tag("ci")
 class JudgeTest {
 
   private static final long MILLI = 1_000_000;

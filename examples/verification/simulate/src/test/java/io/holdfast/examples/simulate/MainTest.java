@@ -12,7 +12,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-@Tag("ci")
 class MainTest {
 
   private final ByteArrayOutputStream out = new ByteArrayOutputStream();

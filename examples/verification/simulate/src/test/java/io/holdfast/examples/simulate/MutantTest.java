@@ -3,7 +3,6 @@ package io.holdfast.examples.simulate;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -11,7 +10,6 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Checks in every build that the planted bugs match the current sources. {@link MutantsIT} checks
  * that the simulation finds them, in a separate profile.
  */
-@Tag("ci")
 class MutantTest {
 
   @ParameterizedTest

@@ -3,10 +3,8 @@ package io.holdfast.examples.simulate;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-@Tag("ci")
 class ShrinkerTest {
 
   private final Schedule schedule = Schedule.of(1, false);

@@ -17,7 +17,6 @@ import org.junit.jupiter.api.Timeout;
  */
 @Tag("simulation")
 @Timeout(value = 3, unit = TimeUnit.HOURS) // Long enough for -Psimulation.
-@Tag("ci")
 class SimulationIT {
 
   private static final long FRESH_SEEDS = 1_000_000_000_000L;
@@ -41,6 +40,7 @@ class SimulationIT {
   }
 
   @Test
+  @Tag("ci")
   void quorum_withinToleratedFaults_hasNoViolations() {
     Simulation.Total total = run(schedules, ofSeed -> Schedule.of(ofSeed, false));
 
@@ -71,6 +71,7 @@ class SimulationIT {
 
   /** These schedules run the real scripts, so each takes as long as ten of the others. */
   @Test
+  @Tag("ci")
   void allKindsOfLocks_onOneServer_haveNoViolations() {
     long count = Math.max(FIXED_ON_ONE_SERVER, schedules / 25);
 
@@ -81,6 +82,7 @@ class SimulationIT {
   }
 
   @Test
+  @Tag("ci")
   void allKindsOfLocks_withoutTimeAndMessages_haveNoViolations() {
     long count = Math.max(FIXED_ON_SERVERLESS, schedules / 25);
 

@@ -18,7 +18,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The scripts for migration tools create the table. */
-@Tag("ci")
 class MigrationToolTest {
 
   @Test
@@ -36,6 +35,7 @@ class MigrationToolTest {
   }
 
   @Test
+  @Tag("ci")
   void liquibase_createsTheTable() throws Exception {
     try (Connection connection = DriverManager.getConnection("jdbc:h2:mem:liquibase")) {
       new Liquibase(

@@ -40,7 +40,6 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -76,7 +75,6 @@ import reactor.core.scheduler.Schedulers;
       Uni.class,
       Multi.class
     })
-@Tag("ci")
 class AttributesByReturnTypeTest extends LockFixture {
 
   private static final String LOCK = "cell";

@@ -7,7 +7,6 @@ import io.holdfast.lock.spring.core.LockFixture;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Consumer;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.springframework.batch.infrastructure.item.Chunk;
@@ -20,7 +19,6 @@ import tools.jackson.databind.node.JsonNodeFactory;
 
 /** A chunk or a page in a key causes a warning, and keeps the lock name of its whole text. */
 @ExtendWith(OutputCaptureExtension.class)
-@Tag("ci")
 class BatchKeyTest extends LockFixture {
 
   private static final String WARNING = "whose whole text names one lock";

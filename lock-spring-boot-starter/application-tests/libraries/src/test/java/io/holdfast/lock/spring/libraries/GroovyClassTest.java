@@ -10,14 +10,12 @@ import io.holdfast.lock.Lease;
 import io.holdfast.lock.spring.core.LockFixture;
 import java.util.Map;
 import org.codehaus.groovy.control.CompilerConfiguration;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 
 /** The annotation on a Groovy class, to which the compiler adds public methods. */
-@Tag("ci")
 class GroovyClassTest extends LockFixture {
 
   private static ApplicationContextRunner withClass(String attributes, String members) {

@@ -13,7 +13,6 @@ import io.smallrye.mutiny.Uni;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.test.util.TestPropertyValues;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
@@ -21,7 +20,6 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /** Which asynchronous calls reuse the lock of the call that encloses them, as the manual says. */
-@Tag("ci")
 class NestedCallsTest extends LockFixture {
 
   @DistributedLock(name = "nested", waitTime = "0s")

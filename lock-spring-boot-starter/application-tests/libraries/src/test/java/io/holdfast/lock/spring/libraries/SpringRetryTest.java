@@ -8,7 +8,6 @@ import io.holdfast.lock.LockTimeoutException;
 import io.holdfast.lock.spring.DistributedLock;
 import io.holdfast.lock.spring.core.LockFixture;
 import java.util.function.Consumer;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.retry.RetryCallback;
 import org.springframework.retry.RetryContext;
@@ -18,7 +17,6 @@ import org.springframework.retry.annotation.EnableRetry;
 import org.springframework.retry.annotation.Retryable;
 
 /** Spring Retry sees a timeout of the lock only if its advice runs outside the lock. */
-@Tag("ci")
 class SpringRetryTest extends LockFixture {
 
   @EnableRetry

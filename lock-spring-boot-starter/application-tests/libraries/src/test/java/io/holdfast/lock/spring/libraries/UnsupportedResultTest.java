@@ -9,7 +9,6 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import kotlinx.coroutines.Deferred;
 import kotlinx.coroutines.Job;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -21,7 +20,6 @@ import scala.concurrent.Promise;
 
 /** The asynchronous results of libraries that Holdfast does not support cause a warning. */
 @ExtendWith(OutputCaptureExtension.class)
-@Tag("ci")
 class UnsupportedResultTest extends LockFixture {
 
   private static final String WARNING = "whose work can go on after the lock has been released";

@@ -8,7 +8,6 @@ import io.holdfast.lock.spring.DistributedLock;
 import io.holdfast.lock.spring.test.AutoConfigureInMemoryLocks;
 import io.holdfast.lock.spring.test.AutoConfigureNoOpLocks;
 import org.junit.jupiter.api.Nested;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.springframework.beans.factory.annotation.Autowired;
@@ -24,7 +23,6 @@ import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RestController;
 
 /** Fenced methods in a test slice that has no database. */
-@Tag("ci")
 class WebSliceTest {
 
   static class Orders {

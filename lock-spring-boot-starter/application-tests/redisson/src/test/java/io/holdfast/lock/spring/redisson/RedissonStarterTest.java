@@ -10,7 +10,6 @@ import io.holdfast.server.embedded.FaultyRedis;
 import io.holdfast.server.embedded.InMemoryRedis;
 import java.time.Duration;
 import org.junit.jupiter.api.AutoClose;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.redisson.Redisson;
@@ -26,7 +25,6 @@ import org.springframework.context.annotation.Configuration;
 
 /** Locks go to the Redis of {@code spring.data.redis.*}, with a warning if Redisson does not. */
 @ExtendWith(OutputCaptureExtension.class)
-@Tag("ci")
 class RedissonStarterTest {
 
   private static final int TIMEOUT_MILLIS = 60_000;

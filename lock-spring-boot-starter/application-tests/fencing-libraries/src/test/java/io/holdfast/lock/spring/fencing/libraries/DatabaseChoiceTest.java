@@ -50,7 +50,6 @@ import org.springframework.transaction.support.TransactionTemplate;
 
 /** A fenced holder that is alone writes the same rows to the same databases as an unfenced one. */
 @ExtendWith(OutputCaptureExtension.class)
-@Tag("ci")
 class DatabaseChoiceTest {
 
   enum Routing {
@@ -164,6 +163,7 @@ class DatabaseChoiceTest {
 
   @ParameterizedTest
   @MethodSource("applications")
+  @Tag("ci")
   void holderThatIsAlone_usesTheSameDatabasesAsWithoutFencing(
       Routing routing, Cache cache, CapturedOutput output) {
     Bank.application()

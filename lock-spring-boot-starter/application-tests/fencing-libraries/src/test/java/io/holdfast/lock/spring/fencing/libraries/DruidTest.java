@@ -8,12 +8,10 @@ import com.alibaba.druid.pool.DruidPooledConnection;
 import io.holdfast.lock.fencing.StaleFencingTokenException;
 import java.sql.SQLException;
 import java.sql.Statement;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 
 /** Druid's {@code getConnection} returns a class of its own. */
-@Tag("ci")
 class DruidTest {
 
   private final ApplicationContextRunner application =

@@ -16,7 +16,6 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import javax.sql.DataSource;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.springframework.aop.Advisor;
@@ -33,7 +32,6 @@ import org.springframework.jdbc.datasource.DriverManagerDataSource;
 
 /** In {@code @DSTransactional}, connections ignore commits and rollbacks. */
 @ExtendWith(OutputCaptureExtension.class)
-@Tag("ci")
 class DynamicDataSourceTest {
 
   /** Runs work in a transaction of dynamic-datasource. */

@@ -12,7 +12,6 @@ import jakarta.persistence.EntityManagerFactory;
 import jakarta.persistence.Id;
 import java.util.Map;
 import javax.sql.DataSource;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -34,7 +33,6 @@ import org.springframework.transaction.support.TransactionTemplate;
 
 /** Both holders share the cache of one process, as several processes share a distributed one. */
 @ExtendWith(OutputCaptureExtension.class)
-@Tag("ci")
 class HibernateCacheTest {
 
   /** The row of the bank. */
