@@ -189,10 +189,11 @@ public @interface DistributedJob {
    * started. Any other instance, such as a starting one, can repeat that run.
    *
    * <p>A starting instance makes up a run only if Redis has an earlier run of the same expression
-   * in the same time zone. After a run of another version of the schedule, the next time is not
-   * made up, because that version may only have moved it. A second expression that has been removed
-   * or paused counts as such a version. The attribute has no effect on a job's other schedules with
-   * a fixed rate or delay. There are two rare limits:
+   * in the same time zone. A time is not made up if another version of the schedule ran less than
+   * half a period before it, because that version may only have moved the time. If the periods
+   * before and after the time differ, the shorter one counts. A second expression that has been
+   * removed or paused counts as such a version. The attribute has no effect on a job's other
+   * schedules with a fixed rate or delay. There are two rare limits:
    *
    * <ul>
    *   <li>If a job uses one expression in two time zones, a starting instance makes up only the

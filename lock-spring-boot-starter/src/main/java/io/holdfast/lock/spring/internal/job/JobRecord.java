@@ -406,12 +406,20 @@ record JobRecord(List<Run> runs, List<Span> covered, long lastSuccess) {
     if (before == null
         || covered.isEmpty()
         || !(tick.schedule() instanceof Cron cron)
-        || runs.stream().allMatch(run -> timeOf(run, cron) == NONE)) {
+        || runs.stream().allMatch(run -> timeOf(run, cron) == NONE)
+        || now < cron.next(coveredUntil())) {
       return NONE;
     }
-    // A deployment may have moved the next time, so a run of another version stands for it.
-    boolean isMoved = timeOf(before, cron) == NONE && now < cron.next(cron.next(before.start));
-    return !isMoved && cron.next(coveredUntil()) <= now ? cron.last(now) : NONE;
+    long latest = cron.last(now);
+    return timeOf(before, cron) == NONE && replaces(before, cron, latest) ? NONE : latest;
+  }
+
+  /**
+   * Returns whether another version's run is so near to the time that it may only have moved it.
+   */
+  private static boolean replaces(Run run, Cron cron, long time) {
+    long shorterPeriod = Math.min(time - cron.last(time - 1), cron.periodMillis(time));
+    return time - (run.atStart == null ? run.start : run.atStart.from) < shorterPeriod / 2;
   }
 
   /** Returns the last run of the schedule if it was cut off on another instance; else null. */

@@ -120,8 +120,8 @@ class CatchUpSimulationTest {
   private boolean makesUpAMovedTime(Run run) {
     Run before = history.started.get(history.started.indexOf(run) - 1);
     return run.node.from > run.scheduled + MAX_SKEW
-        && !before.node.cron.equals(run.node.cron)
-        && JobHistory.next(run.node.cron, before.start) == run.scheduled
+        && before.node.hasEarlierTimes
+        && history.next(before.scheduled) == run.scheduled
         && !history.isLostBy(before, run.start);
   }
 

@@ -28,12 +28,16 @@ class CatchUpTest extends JobFixture {
 
   private static final long HOUR = 60 * MINUTE;
   private static final long LEASE = 30 * SECOND;
-  private static final Cron HOURLY = new Cron(new CronTrigger("0 0 * * * *"), ZoneOffset.UTC);
-  private static final Cron MOVED = new Cron(new CronTrigger("0 50 * * * *"), ZoneOffset.UTC);
+  private static final Cron HOURLY = hourlyAt(0);
+  private static final Cron MOVED = hourlyAt(50);
   private static final String NOT_REPEATED = "was cut off, and this instance does not repeat it";
 
   CatchUpTest() {
     catchUp = new CatchUp(30 * MINUTE, /* repeatIfCutOff= */ true);
+  }
+
+  private static Cron hourlyAt(int minute) {
+    return new Cron(new CronTrigger("0 %s * * * *".formatted(minute)), ZoneOffset.UTC);
   }
 
   /** Leaves the record of a run at 13:00, which is not counted, and no instance until the time. */
@@ -156,6 +160,54 @@ class CatchUpTest extends JobFixture {
     assertThat(runs).containsExactly(3 * HOUR);
   }
 
+  @Test
+  void expressionThatIsRolledBack_fromALaterTime_makesUpTheNextTime() {
+    downUntil(115 * MINUTE);
+    Instance moved = start(hourlyAt(20));
+    advanceTo(170 * MINUTE);
+    moved.stop();
+    advanceTo(190 * MINUTE);
+
+    start(HOURLY);
+    advanceTo(239 * MINUTE);
+
+    assertThat(runs).containsExactly(140 * MINUTE, 190 * MINUTE);
+  }
+
+  @Test
+  void expressionThatIsRolledBack_afterExtraRunsInItsLongGap_makesUpTheNextTime() {
+    Cron withGap = new Cron(new CronTrigger("0 0 13,16,17 * * *"), ZoneOffset.UTC);
+    Instance old = start(withGap);
+    advanceTo(70 * MINUTE);
+    old.stop();
+    Instance hourly = start(HOURLY);
+    advanceTo(190 * MINUTE);
+    hourly.stop();
+    advanceTo(250 * MINUTE);
+
+    start(withGap);
+    advanceTo(299 * MINUTE);
+
+    assertThat(runs).containsExactly(HOUR, 2 * HOUR, 3 * HOUR, 250 * MINUTE);
+  }
+
+  /** Otherwise the record is the same as after a time that was moved, and moved back. */
+  @ParameterizedTest
+  @CsvSource({"5, 1", "30, 1", "31, 0"})
+  void missedTime_afterARemovedExpression_runsIfThatRanHalfAPeriodEarlier(
+      int minute, int lateRuns) {
+    Instance old = start(HOURLY, hourlyAt(minute));
+    advanceTo(110 * MINUTE);
+    old.stop();
+    runs.clear();
+    advanceTo(130 * MINUTE);
+
+    start(HOURLY);
+    advanceTo(179 * MINUTE);
+
+    assertThat(runs).hasSize(lateRuns);
+  }
+
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
   void missedTime_afterARunOfTheJobsOtherExpression_runs(boolean isRegisteredInCode) {
@@ -173,7 +225,7 @@ class CatchUpTest extends JobFixture {
 
   @Test
   void missedTimesOfTwoExpressions_causeOneRun() {
-    Cron other = new Cron(new CronTrigger("0 5 * * * *"), ZoneOffset.UTC);
+    Cron other = hourlyAt(5);
     Instance old = start(other, HOURLY);
     advanceTo(70 * MINUTE);
     old.stop();

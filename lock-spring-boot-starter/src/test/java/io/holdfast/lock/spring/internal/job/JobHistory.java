@@ -45,6 +45,7 @@ final class JobHistory extends JobFixture {
   final class Node {
     final boolean hasAttributes = catchUp.isOn();
     final Cron cron = deployed;
+    final boolean hasEarlierTimes = !cron.equals(usual);
     final Instance instance =
         new Instance(Duration.ofMillis(random.nextLong(-MAX_SKEW, MAX_SKEW)), cron);
     final long from = now();
@@ -131,11 +132,7 @@ final class JobHistory extends JobFixture {
   }
 
   long next(long millis) {
-    return next(usual, millis);
-  }
-
-  static long next(Cron cron, long millis) {
-    return cron.next(BEGIN.toEpochMilli() + millis) - BEGIN.toEpochMilli();
+    return usual.next(BEGIN.toEpochMilli() + millis) - BEGIN.toEpochMilli();
   }
 
   private void inEachPeriod(Runnable action) {
