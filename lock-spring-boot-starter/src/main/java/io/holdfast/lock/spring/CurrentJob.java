@@ -1,7 +1,6 @@
 package io.holdfast.lock.spring;
 
-import io.holdfast.lock.spring.internal.call.CallLease;
-import io.holdfast.lock.spring.internal.job.TimerCall;
+import io.holdfast.lock.spring.internal.call.ScheduledTime;
 import java.time.Instant;
 import java.util.Optional;
 
@@ -19,19 +18,11 @@ public final class CurrentJob {
    * fixedDelay} schedule, outside a job, and with {@code holdfast.lock.enabled=false}. This method
    * never throws.
    *
-   * <p>Read the time at the start of the job's method, and pass it on. The time is not visible on
-   * other threads, in reactive operators that run later, or after a {@code suspend} function has
-   * suspended. A reactive {@code @Transactional} can move the whole method to another thread, so
-   * put that annotation on a method that the job calls.
+   * <p>Read the time at the start of the job's method, and pass it on. Code that runs later or on
+   * another thread may not see it, even in a locked method. Examples are the bodies of {@code
+   * Mono.defer} and of Kotlin's {@code flow}.
    */
   public static Optional<Instant> scheduledTime() {
-    for (CallLease call = CallLease.current(); call != null; call = call.outer()) {
-      if (call.isOfJob()) {
-        return Optional.ofNullable(call.scheduledTime());
-      }
-    }
-    // A suspend function starts after the interceptor has returned, but within the scheduler's
-    // task.
-    return Optional.ofNullable(TimerCall.scheduledTime());
+    return Optional.ofNullable(ScheduledTime.current());
   }
 }

@@ -68,6 +68,11 @@ public final class CallLease {
     this.leases = leases;
     this.acquired = acquired;
     this.outer = outer;
+    // A reactive call may get its lease on any thread.
+    Instant ofOuter = outer == null ? null : outer.scheduledTime;
+    Instant inherited =
+        operation.executionModel().isPublisher() ? ofOuter : ScheduledTime.current();
+    this.scheduledTime = inherited == null || operation.method().isJob() ? null : inherited;
   }
 
   /** Returns the innermost call on this thread. */
@@ -139,9 +144,11 @@ public final class CallLease {
   /** Runs the body on this thread, where calls within it find this lease. */
   @Nullable Object run(Body body) throws Throwable {
     CallLease before = enter();
+    Instant previous = ScheduledTime.replace(scheduledTime);
     try {
       return body.run();
     } finally {
+      ScheduledTime.replace(previous);
       exit(before);
     }
   }
@@ -184,13 +191,9 @@ public final class CallLease {
     runEnd = end;
   }
 
+  /** Returns the time of its run, or of the enclosing run. A direct call of a job has none. */
   public @Nullable Instant scheduledTime() {
     return scheduledTime;
-  }
-
-  /** Returns whether this is a scheduled run or a direct call of a job. */
-  public boolean isOfJob() {
-    return operation.method().isJob();
   }
 
   public boolean isJobRun() {

@@ -80,7 +80,8 @@ public final class LockInterceptor implements MethodInterceptor {
     return switch (operation.executionModel()) {
       case BLOCKING, COMPLETION_STAGE, WEB_REQUEST -> invokeOnThisThread(operation, call, target);
       case REACTIVE, COROUTINE ->
-          new ReactiveCall(operation, call, target, reactiveLocker, transactions, jobs).result();
+          new ReactiveCall(this, operation, call, target, reactiveLocker, transactions, jobs)
+              .result();
     };
   }
 

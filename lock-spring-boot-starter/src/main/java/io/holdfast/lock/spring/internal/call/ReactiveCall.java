@@ -9,11 +9,13 @@ import io.holdfast.lock.spring.internal.method.LockOperation;
 import io.holdfast.lock.spring.internal.method.LockedMethod;
 import io.holdfast.lock.spring.internal.method.SuspendingFallback;
 import java.io.Serial;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
+import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
 import org.reactivestreams.Publisher;
 import org.springframework.aop.ProxyMethodInvocation;
@@ -37,6 +39,7 @@ final class ReactiveCall {
 
   private static final boolean HAS_COROUTINES = OptionalClasses.isPresent("kotlinx.coroutines.Job");
 
+  private final LockInterceptor interceptor;
   private final LockOperation operation;
   private final ProxyMethodInvocation call;
   private final Object target;
@@ -52,12 +55,14 @@ final class ReactiveCall {
   private final boolean isOfScheduler;
 
   ReactiveCall(
+      LockInterceptor interceptor,
       LockOperation operation,
       ProxyMethodInvocation call,
       Object target,
       ReactiveLocker locker,
       Transactions threadTransactions,
       Map<LockedMethod, ScheduledCall.Source> jobs) {
+    this.interceptor = interceptor;
     this.operation = operation;
     // An invocation can proceed only once, so each subscription uses a copy of this one, which
     // never does.
@@ -236,11 +241,7 @@ final class ReactiveCall {
       return Mono.empty();
     }
     try {
-      @Nullable Object[] arguments = lease.withToken(call.getArguments());
-      if (operation.executionModel() == ExecutionModel.COROUTINE) {
-        arguments = ReactiveCoroutines.watchFunction(arguments, work);
-      }
-      Object result = lease.run(call.invocableClone(arguments)::proceed);
+      Object result = lease.run(newInvocation(lease, work)::proceed);
       return published(
           result == null || result instanceof Publisher || !HAS_COROUTINES
               ? result
@@ -250,6 +251,16 @@ final class ReactiveCall {
     } finally {
       work.end(Thread.currentThread());
     }
+  }
+
+  private MethodInvocation newInvocation(CallLease lease, ReactiveWork work) {
+    @Nullable Object[] arguments = lease.withToken(call.getArguments());
+    if (operation.executionModel() == ExecutionModel.COROUTINE) {
+      return call.invocableClone(ReactiveCoroutines.watchFunction(arguments, lease, work));
+    }
+    MethodInvocation rest = call.invocableClone(arguments);
+    Instant time = lease.scheduledTime();
+    return time == null ? rest : ScheduledInvocation.after(interceptor, rest, time);
   }
 
   private Publisher<?> published(@Nullable Object result) {
@@ -272,14 +283,14 @@ final class ReactiveCall {
             : Mono.never();
     Mono<Object> failure = Mono.fromSupplier(lost::get).flatMap(Mono::error);
     return adapter != null && adapter.isMultiValue()
-        ? Flux.from(asTask(Flux.from(body), work))
+        ? Flux.from(asTask(Flux.from(body), lease, work))
             .doOnTerminate(work::onBodyEnded)
             .takeUntilOther(loss)
             .concatWith(failure)
             .doOnError(lease::failed)
             .doOnCancel(lease::cancelled)
             .contextWrite(context -> work.addTo(context.put(CallLease.class, lease)))
-        : Mono.fromDirect(asTask(Mono.from(body), work))
+        : Mono.fromDirect(asTask(Mono.from(body), lease, work))
             .doOnTerminate(work::onBodyEnded)
             .takeUntilOther(loss)
             .switchIfEmpty(failure)
@@ -289,15 +300,17 @@ final class ReactiveCall {
   }
 
   /** Keeps the lease during the subscribe call, in which operators such as fromCallable run. */
-  private static Publisher<Object> asTask(Publisher<?> body, ReactiveWork work) {
+  private static Publisher<Object> asTask(Publisher<?> body, CallLease lease, ReactiveWork work) {
     return subscriber -> {
       if (!work.begin(Thread.currentThread(), () -> true)) {
         Mono.empty().subscribe(subscriber);
         return;
       }
+      Instant previous = ScheduledTime.replace(lease.scheduledTime());
       try {
         body.subscribe(subscriber);
       } finally {
+        ScheduledTime.replace(previous);
         work.end(Thread.currentThread());
       }
     };

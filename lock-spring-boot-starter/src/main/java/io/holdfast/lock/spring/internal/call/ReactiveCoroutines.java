@@ -2,6 +2,7 @@ package io.holdfast.lock.spring.internal.call;
 
 import io.holdfast.lock.spring.internal.method.SuspendingFallback;
 import java.lang.reflect.InvocationTargetException;
+import java.time.Instant;
 import java.util.Objects;
 import java.util.function.BooleanSupplier;
 import kotlin.Unit;
@@ -10,6 +11,7 @@ import kotlin.coroutines.Continuation;
 import kotlin.coroutines.CoroutineContext;
 import kotlinx.coroutines.Job;
 import kotlinx.coroutines.ThreadContextElement;
+import kotlinx.coroutines.ThreadContextElementKt;
 import kotlinx.coroutines.flow.Flow;
 import kotlinx.coroutines.flow.FlowKt;
 import kotlinx.coroutines.reactor.MonoKt;
@@ -49,11 +51,18 @@ final class ReactiveCoroutines {
   }
 
   /** Returns the arguments for a suspending function, whose last argument has the context. */
-  static @Nullable Object[] watchFunction(@Nullable Object[] arguments, ReactiveWork work) {
+  static @Nullable Object[] watchFunction(
+      @Nullable Object[] arguments, CallLease lease, ReactiveWork work) {
     int last = arguments.length - 1;
     Continuation<?> caller = (Continuation<?>) Objects.requireNonNull(arguments[last]);
     @Nullable Object[] watched = arguments.clone();
-    watched[last] = new WatchedContinuation(caller, caller.getContext().plus(new JobWatch(work)));
+    CoroutineContext context = caller.getContext().plus(new JobWatch(work));
+    Instant time = lease.scheduledTime();
+    if (time != null || lease.operation().method().isJob()) {
+      // A flow gets no such element, because flowOn can leave the value on a thread.
+      context = context.plus(ThreadContextElementKt.asContextElement(ScheduledTime.CURRENT, time));
+    }
+    watched[last] = new WatchedContinuation(caller, context);
     return watched;
   }
 

@@ -20,7 +20,8 @@
  * transaction ({@code ReactiveTurn}), and for a release that is near ({@code ReactiveClosing}).
  * {@code ReactiveLocker} takes the second step without blocking.
  *
- * <p>{@code FencedCalls} shows the leases of a thread to the package {@code fencing}.
+ * <p>{@code ScheduledTime} shows the time of a job to its thread, and {@code FencedCalls} shows the
+ * leases of a thread to the package {@code fencing}.
  */
 @NullMarked
 package io.holdfast.lock.spring.internal.call;

@@ -2,6 +2,7 @@ package io.holdfast.lock.spring.internal.job;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.holdfast.lock.spring.internal.call.CallLease;
+import io.holdfast.lock.spring.internal.call.ScheduledTime;
 import io.holdfast.lock.spring.internal.call.Transactions;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -26,7 +27,6 @@ public final class TimerCall {
   private final List<Job> candidates;
   private final AtomicBoolean isRegular;
   private final AtomicBoolean hasArrived = new AtomicBoolean();
-  private volatile @Nullable Instant scheduledTime;
 
   /** What to do if the task ends without arriving; null after its end. */
   @GuardedBy("this")
@@ -51,12 +51,6 @@ public final class TimerCall {
     return call != null && call.candidates.contains(job) ? call : null;
   }
 
-  /** Returns the scheduled time of the run that this thread's task has started, if any. */
-  public static @Nullable Instant scheduledTime() {
-    TimerCall call = CURRENT.get();
-    return call == null ? null : call.scheduledTime;
-  }
-
   /** Runs the action when this thread has left the task of a timer; at once if it is in none. */
   static void runOutside(Runnable action) {
     TimerCall call = CURRENT.get();
@@ -70,9 +64,11 @@ public final class TimerCall {
   void run() {
     candidates.forEach(job -> job.calls().expect(this));
     CURRENT.set(this);
+    Instant previous = ScheduledTime.current();
     try {
       timer.task().runnable().run();
     } finally {
+      ScheduledTime.replace(previous);
       CURRENT.remove();
       afterwards.forEach(Runnable::run);
       List<Runnable> actions = end();
@@ -124,7 +120,10 @@ public final class TimerCall {
     CallLease lease =
         timer.start(
             job, tick.with(job.catchUp()), isRegular.getAndSet(false), transactions, onFailure);
-    scheduledTime = lease == null ? null : lease.scheduledTime();
+    if (lease != null && CURRENT.get() == this) {
+      // A Kotlin flow starts after its subscription has returned, but within the task.
+      ScheduledTime.replace(lease.scheduledTime());
+    }
     return lease;
   }
 }

@@ -25,9 +25,14 @@ import org.springframework.util.ClassUtils;
  * @param method the most specific method, not a bridge method
  * @param exceptions creates the exceptions for its problems
  * @param suspectKeys receives each value of a key that probably names the wrong locks
+ * @param isJob whether its lock is that of a {@link DistributedJob}, which an override can replace
  */
 public record LockedMethod(
-    Class<?> type, Method method, ExceptionFactory exceptions, Consumer<SuspectKey> suspectKeys) {
+    Class<?> type,
+    Method method,
+    ExceptionFactory exceptions,
+    Consumer<SuspectKey> suspectKeys,
+    boolean isJob) {
 
   /** The constructor of {@link LockDeclarationException}, which is not public. */
   @FunctionalInterface
@@ -40,6 +45,11 @@ public record LockedMethod(
   private static final ParameterNameDiscoverer NAMES = new DefaultParameterNameDiscoverer();
   private static final int NONE = -1;
 
+  public LockedMethod(
+      Class<?> type, Method method, ExceptionFactory exceptions, Consumer<SuspectKey> suspectKeys) {
+    this(type, method, exceptions, suspectKeys, declaresJob(method));
+  }
+
   /** Creates the exception for an invalid annotation. */
   public LockDeclarationException invalid(String problem, String action) {
     return invalid(toString(), problem, action);
@@ -51,10 +61,7 @@ public record LockedMethod(
         isJob() ? DistributedJob.class : DistributedLock.class, place, problem, action);
   }
 
-  /**
-   * Returns whether its lock is that of a {@link DistributedJob}, which an override can replace.
-   */
-  public boolean isJob() {
+  private static boolean declaresJob(Method method) {
     MergedAnnotations all = MergedAnnotations.from(method, SearchStrategy.TYPE_HIERARCHY);
     return all.stream(DistributedJob.class)
         .anyMatch(

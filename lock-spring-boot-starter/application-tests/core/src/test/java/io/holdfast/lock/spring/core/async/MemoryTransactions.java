@@ -10,7 +10,7 @@ import org.springframework.transaction.reactive.TransactionSynchronizationManage
 import reactor.core.publisher.Mono;
 
 /** Reactive transactions on balances in memory. It binds its resource as R2DBC's manager does. */
-class MemoryTransactions extends AbstractReactiveTransactionManager {
+public class MemoryTransactions extends AbstractReactiveTransactionManager {
 
   private static final long serialVersionUID = 1;
 
@@ -26,7 +26,7 @@ class MemoryTransactions extends AbstractReactiveTransactionManager {
   private final transient Mono<Void> duringRollback;
   private final transient Mono<Void> duringCommit;
 
-  MemoryTransactions(Mono<Void> beforeBegin, Mono<Void> duringCommit) {
+  public MemoryTransactions(Mono<Void> beforeBegin, Mono<Void> duringCommit) {
     this(beforeBegin, duringCommit, Mono.empty());
   }
 

@@ -2,24 +2,53 @@ package io.holdfast.lock.spring.core.job;
 
 import static java.time.temporal.ChronoUnit.HOURS;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
+import io.holdfast.lock.LockClient;
 import io.holdfast.lock.spring.CurrentJob;
 import io.holdfast.lock.spring.DistributedJob;
 import io.holdfast.lock.spring.DistributedLock;
+import io.holdfast.lock.spring.LockAdvisor;
+import io.holdfast.lock.spring.core.async.MemoryTransactions;
+import io.holdfast.lock.spring.core.transaction.TransactionScopeTest;
+import io.holdfast.lock.spring.coroutines.FlowJob;
+import io.holdfast.lock.spring.coroutines.LazyFlowJob;
 import io.holdfast.lock.spring.coroutines.SuspendingJob;
+import io.holdfast.lock.spring.internal.job.JobReport.Result;
+import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
+import org.aopalliance.intercept.MethodInterceptor;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.platform.commons.util.ExceptionUtils;
+import org.springframework.aop.Advisor;
+import org.springframework.aop.support.DefaultPointcutAdvisor;
+import org.springframework.aop.support.annotation.AnnotationMatchingPointcut;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.annotation.Autowired;
+import org.springframework.beans.factory.config.BeanDefinition;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Role;
 import org.springframework.scheduling.annotation.Scheduled;
+import org.springframework.transaction.PlatformTransactionManager;
+import org.springframework.transaction.ReactiveTransactionManager;
+import org.springframework.transaction.annotation.EnableTransactionManagement;
+import org.springframework.transaction.annotation.Transactional;
+import org.springframework.transaction.reactive.TransactionContextManager;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
+import reactor.core.publisher.Sinks;
+import reactor.util.retry.Retry;
 
 /** The scheduled time that a job's method reads. */
 @Tag("ci")
@@ -37,6 +66,91 @@ class CurrentJobTest extends VirtualJobs {
     @DistributedJob("job")
     public Mono<?> run() {
       return Mono.fromFuture(work.get());
+    }
+  }
+
+  @Transactional
+  static class TransactionalMono extends Base {
+    TransactionalMono(Supplier<CompletableFuture<?>> work) {
+      super(work);
+    }
+
+    @Scheduled(cron = "0 0 * * * *")
+    @DistributedJob("job")
+    public Mono<?> run() {
+      return Mono.fromFuture(work.get());
+    }
+  }
+
+  static class TransactionalFlux extends Base {
+    TransactionalFlux(Supplier<CompletableFuture<?>> work) {
+      super(work);
+    }
+
+    @Scheduled(cron = "0 0 * * * *")
+    @DistributedJob("job")
+    @Transactional
+    public Flux<?> run() {
+      return Mono.fromFuture(work.get()).thenMany(TransactionContextManager.currentContext());
+    }
+  }
+
+  static class WithTransactionalStep extends Base {
+    @Autowired ObjectProvider<WithTransactionalStep> self;
+
+    WithTransactionalStep(Supplier<CompletableFuture<?>> work) {
+      super(work);
+    }
+
+    @Scheduled(cron = "0 0 * * * *")
+    @DistributedJob("job")
+    public Mono<?> run() {
+      return self.getObject().step();
+    }
+
+    @DistributedLock("step")
+    @Transactional
+    public Mono<?> step() {
+      return Mono.fromFuture(work.get()).then(TransactionContextManager.currentContext());
+    }
+  }
+
+  /** Transactions that begin on the test's thread, when the test lets them. */
+  @EnableTransactionManagement
+  static class ReactiveTransactions {
+    final Sinks.Empty<Void> begin = Sinks.empty();
+
+    @Bean
+    ReactiveTransactionManager transactionManager() {
+      return new MemoryTransactions(begin.asMono(), Mono.empty());
+    }
+
+    void beginWhenWaiting(int transactions) {
+      await().until(() -> begin.currentSubscriberCount() == transactions);
+      begin.tryEmitEmpty().orThrow();
+    }
+  }
+
+  @EnableTransactionManagement
+  static class BlockingTransactions {
+    @Bean
+    PlatformTransactionManager transactionManager() {
+      return new TransactionScopeTest.Nestable();
+    }
+  }
+
+  /** Advice between the lock and the transaction, where Resilience4j has its retry. */
+  static class Retries {
+    @Bean
+    @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
+    static Advisor retry() {
+      MethodInterceptor retry =
+          call -> ((Mono<?>) call.proceed()).retryWhen(Retry.fixedDelay(1, Duration.ofMillis(1)));
+      var advisor =
+          new DefaultPointcutAdvisor(
+              AnnotationMatchingPointcut.forMethodAnnotation(DistributedJob.class), retry);
+      advisor.setOrder(LockAdvisor.DEFAULT_ORDER + 1);
+      return advisor;
     }
   }
 
@@ -58,7 +172,8 @@ class CurrentJobTest extends VirtualJobs {
   }
 
   @ParameterizedTest
-  @ValueSource(classes = {Cron.class, EagerMono.class, SuspendingJob.class})
+  @ValueSource(
+      classes = {Cron.class, EagerMono.class, OfMono.class, SuspendingJob.class, LazyFlowJob.class})
   void scheduledTime_atTheStartOfACronJob_isTheTimeOfTheExpression(Class<?> job) {
     start(List.of(job), Duration.ofSeconds(-20));
 
@@ -77,6 +192,113 @@ class CurrentJobTest extends VirtualJobs {
     time.advance(HOUR);
 
     assertThat(seen).startsWith(Optional.of(nextHour), Optional.empty());
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      classes = {
+        TransactionalMono.class,
+        TransactionalFlux.class,
+        SuspendingJob.class,
+        FlowJob.class,
+        WithTransactionalStep.class
+      })
+  void scheduledTime_ifAReactiveTransactionStartsTheMethodLater_isTheTimeOfTheRun(Class<?> job) {
+    var instance = start(List.of(job, ReactiveTransactions.class), Duration.ZERO);
+    time.advance(HOUR);
+
+    instance.getBean(ReactiveTransactions.class).beginWhenWaiting(1);
+
+    awaitResult(instance, Result.SUCCEEDED);
+    assertThat(seen).containsExactly(Optional.of(nextHour));
+    assertThat(CurrentJob.scheduledTime()).isEmpty();
+  }
+
+  @Test
+  void scheduledTime_inARetryOfTheTransaction_isTheTimeOfTheRun() {
+    var instance =
+        start(
+            List.of(TransactionalMono.class, ReactiveTransactions.class, Retries.class),
+            Duration.ZERO);
+    work.once(
+        () -> {
+          throw new IllegalStateException("planned");
+        });
+    time.advance(HOUR);
+
+    instance.getBean(ReactiveTransactions.class).beginWhenWaiting(1);
+
+    awaitResult(instance, Result.SUCCEEDED);
+    assertThat(seen).containsExactly(Optional.of(nextHour));
+  }
+
+  @Test
+  void scheduledTime_onTheThreadOfAnotherJob_staysItsOwn() {
+    var instance = start(List.of(SuspendingJob.class, ReactiveTransactions.class), Duration.ZERO);
+    start(Cron.class, "job.name=other", "job.cron=0 5 * * * *");
+    time.advance(Duration.between(time.now(), nextHour));
+    work.once(() -> instance.getBean(ReactiveTransactions.class).beginWhenWaiting(1));
+
+    time.advance(MINUTE.multipliedBy(5));
+
+    assertThat(seen).containsExactly(Optional.of(nextHour), Optional.of(time.now()));
+  }
+
+  @ParameterizedTest
+  @ValueSource(classes = {TransactionalMono.class, SuspendingJob.class})
+  void scheduledTime_doesNotStayOnTheThreadThatResumesAJob(Class<?> job) {
+    var instance = start(List.of(job, ReactiveTransactions.class), Duration.ZERO);
+    CompletableFuture<String> reply = new CompletableFuture<>();
+    work.body = () -> reply;
+    time.advance(HOUR);
+    instance.getBean(ReactiveTransactions.class).beginWhenWaiting(1);
+
+    reply.complete("row");
+
+    awaitResult(instance, Result.SUCCEEDED);
+    assertThat(CurrentJob.scheduledTime()).isEmpty();
+  }
+
+  /** The class decides on a rollback, and depends on the version of Spring. */
+  @Test
+  void undeclaredException_ofAScheduledRun_hasTheSameClassAsInADirectCall() {
+    var instance = start(EagerMono.class);
+    work.body =
+        () -> {
+          throw ExceptionUtils.throwAsUncheckedException(new IOException("planned"));
+        };
+    Throwable direct = instance.getBean(EagerMono.class).run().materialize().block().getThrowable();
+
+    time.advance(HOUR);
+
+    awaitResult(instance, Result.FAILED);
+    assertThat(report(instance).lastRun().failure()).isEqualTo(direct.getClass().getName());
+  }
+
+  @Test
+  void scheduledTime_ofARunThatTheNextOneOvertakes_staysItsOwn() {
+    var instance =
+        start(List.of(TransactionalMono.class, ReactiveTransactions.class), Duration.ZERO);
+    time.advance(HOUR);
+    instance.getBean(LockClient.class).admin().forceRelease("job");
+    time.advance(HOUR);
+
+    instance.getBean(ReactiveTransactions.class).beginWhenWaiting(2);
+
+    assertThat(seen).containsExactly(Optional.of(nextHour), Optional.of(nextHour.plus(HOUR)));
+  }
+
+  @Test
+  void reactiveJob_withABlockingTransactionManager_startsWithinItsTransaction() {
+    start(List.of(TransactionalMono.class, BlockingTransactions.class), Duration.ZERO);
+    AtomicBoolean isInTransaction = new AtomicBoolean();
+    work.once(
+        () -> isInTransaction.set(TransactionSynchronizationManager.isActualTransactionActive()));
+
+    time.advance(HOUR);
+
+    assertThat(isInTransaction).isTrue();
+    assertThat(seen).containsExactly(Optional.of(nextHour));
   }
 
   @Test

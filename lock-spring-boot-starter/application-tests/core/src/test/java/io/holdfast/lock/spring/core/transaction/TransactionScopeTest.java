@@ -37,10 +37,10 @@ import org.springframework.transaction.support.TransactionTemplate;
 
 /** Locks in the phases of a transaction, and several locked calls within one transaction. */
 @Tag("ci")
-class TransactionScopeTest extends LockFixture {
+public class TransactionScopeTest extends LockFixture {
 
   /** A transaction manager that supports nested transactions and does nothing else. */
-  static final class Nestable extends AbstractPlatformTransactionManager {
+  public static final class Nestable extends AbstractPlatformTransactionManager {
 
     private static final long serialVersionUID = 1;
     private final transient ThreadLocal<Integer> open = ThreadLocal.withInitial(() -> 0);
