@@ -60,6 +60,7 @@ public final class LockNameResolver {
   private final List<Source> sources;
   private final List<Names> declared = new ArrayList<>();
   private final Map<String, Integer> variables = new HashMap<>();
+  private final Map<String, Class<?>> types = new ConcurrentHashMap<>();
   private final StandardEvaluationContext shared = new StandardEvaluationContext();
 
   /** The names of all calls; empty if there is a key. */
@@ -82,8 +83,7 @@ public final class LockNameResolver {
     }
     shared.setBeanResolver(new BeanFactoryResolver(beans));
     TypeLocator ofBeans = new StandardTypeLocator(beans.getBeanClassLoader());
-    Map<String, Class<?>> types = new ConcurrentHashMap<>();
-    shared.setTypeLocator(name -> types.computeIfAbsent(name, any -> findType(name, ofBeans)));
+    shared.setTypeLocator(name -> findType(name, ofBeans));
     this.constant =
         declared.stream().allMatch(each -> each.keys().isEmpty())
             ? declared.stream().map(Names::name).distinct().toList()
@@ -119,11 +119,21 @@ public final class LockNameResolver {
     return List.copyOf(names);
   }
 
+  /** Avoids {@code computeIfAbsent}, which would call a class loader under the map's lock. */
+  private Class<?> findType(String name, TypeLocator ofBeans) {
+    Class<?> type = types.get(name);
+    if (type == null) {
+      type = loadType(name, ofBeans);
+      types.put(name, type);
+    }
+    return type;
+  }
+
   /**
    * Tries the thread's class loader last. It may have a plugin's classes, but in the common pool it
    * lacks those of an executable jar.
    */
-  private static Class<?> findType(String name, TypeLocator ofBeans) {
+  private static Class<?> loadType(String name, TypeLocator ofBeans) {
     try {
       return ofBeans.findType(name);
     } catch (EvaluationException notFound) {
