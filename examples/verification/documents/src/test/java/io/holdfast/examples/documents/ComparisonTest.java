@@ -28,9 +28,9 @@ class ComparisonTest {
   void readme_hasTheMeasuredRatesUnderContention() {
     String column = "acquisitions a second";
 
-    assertThat(README.text()).contains(measured("Holdfast", column) + " times a second");
+    assertThat(README.text()).contains(" " + measured("Holdfast", column) + " times a second");
     for (String library : List.of("Redisson", "Spring Integration")) {
-      assertThat(README.text()).contains(measured(library, column) + " for " + library);
+      assertThat(README.text()).contains(" " + measured(library, column) + " for " + library);
     }
   }
 
