@@ -19,6 +19,7 @@ import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
 import org.reactivestreams.Publisher;
 import org.springframework.aop.ProxyMethodInvocation;
+import org.springframework.aop.interceptor.ExposeInvocationInterceptor;
 import org.springframework.core.ReactiveAdapter;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
@@ -241,7 +242,9 @@ final class ReactiveCall {
       return Mono.empty();
     }
     try {
-      Object result = lease.run(newInvocation(lease, work)::proceed);
+      MethodInvocation rest = newInvocation(lease, work);
+      // Aspects look for the invocation in a thread-local, which the proxy has cleared by now.
+      Object result = lease.run(() -> ExposeInvocationInterceptor.INSTANCE.invoke(rest));
       return published(
           result == null || result instanceof Publisher || !HAS_COROUTINES
               ? result
