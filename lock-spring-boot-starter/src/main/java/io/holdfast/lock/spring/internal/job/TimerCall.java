@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * One execution of a timer's task, on its way through the advice of the bean to the job's lock.
  * Marks the thread meanwhile. Thread-safe.
  */
-public final class TimerCall {
+final class TimerCall {
 
   private static final ThreadLocal<@Nullable TimerCall> CURRENT = new ThreadLocal<>();
 
