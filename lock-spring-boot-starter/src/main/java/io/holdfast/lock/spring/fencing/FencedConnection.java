@@ -412,6 +412,10 @@ final class FencedConnection {
           session.beforeSwitch(knownCaller());
           return call.on(delegate);
         }
+        case "setTransactionIsolation" -> {
+          session.beforeIsolationChange();
+          return call.on(delegate);
+        }
         default -> {
           return fenced(forward(call), null);
         }

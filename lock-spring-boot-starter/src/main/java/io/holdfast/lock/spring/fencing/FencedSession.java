@@ -42,6 +42,7 @@ import org.jspecify.annotations.Nullable;
  * <pre>
  * a write in auto-commit mode          gets a transaction of its own
  * COMMIT as text                       compare first
+ * a change of the isolation level      compare first, if the driver may commit
  * DDL or a procedure that may commit   compare first, and warn: its own writes come later
  * a write with Control.EXTERNAL        compare first, because nothing could roll it back
  * a change of the schema or the role   is undone for the time of each comparison
@@ -575,6 +576,16 @@ final class FencedSession {
       beforeUse(caller, SqlKind.SWITCH);
     } else {
       setClaimed(List.of(), null);
+    }
+  }
+
+  /** Called before the isolation level is set. H2 then commits; PostgreSQL and MySQL never do. */
+  void beforeIsolationChange() throws SQLException {
+    if (state.isAtLeast(State.CALLED)
+        && !leases.isEmpty()
+        && syntax() != SqlSyntax.POSTGRESQL
+        && syntax() != SqlSyntax.MYSQL) {
+      compare(leases.toList(), /* isEarly= */ true);
     }
   }
 
