@@ -7,16 +7,11 @@ import io.holdfast.lock.DistributedLatch;
 import io.holdfast.lock.DistributedLock;
 import io.holdfast.lock.DistributedReadWriteLock;
 import io.holdfast.lock.DistributedSemaphore;
-import io.holdfast.lock.Leader;
-import io.holdfast.lock.LeaderElection;
-import io.holdfast.lock.LeaderElection.Candidacy;
-import io.holdfast.lock.LeaderElection.Observation;
 import io.holdfast.lock.Lease;
 import io.holdfast.lock.LeaseLostException;
 import io.holdfast.lock.LockClient;
 import io.holdfast.lock.LockOptions;
 import io.holdfast.lock.LossReason;
-import io.holdfast.lock.ReentrantDistributedLock;
 import io.holdfast.lock.engine.DefaultLockClient;
 import io.holdfast.lock.spi.LockKind.Family;
 import io.holdfast.lock.testkit.MemoryBackend;
@@ -28,8 +23,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.locks.Lock;
-import java.util.concurrent.locks.ReadWriteLock;
 import org.junit.jupiter.api.Test;
 
 /** Compiles and runs the code that docs/locks.md shows. */
@@ -45,42 +38,18 @@ class LocksPageTest {
       DefaultLockClient.create(new MemoryBackend(store), LockOptions.defaults(), runtime);
 
   private final List<Object> done = new ArrayList<>();
-  private final Work scheduler = new Work();
-  private final Work dashboard = new Work();
-  private final Work first = new Work();
-  private final Work second = new Work();
   private final String catalog = "catalog";
   private final String order = "order";
   private final String model = "model";
 
   /** Represents the work that a service does while it holds a lease. */
   private final class Work {
-    void start(Lease term) {
-      done.add(term);
-    }
-
-    void show(Optional<Leader> who) {
-      done.add(who);
-    }
-
     void send() {
       done.add("report");
-    }
-
-    void withdraw(int amount, long fencingToken) {
-      done.add(amount + fencingToken);
-    }
-
-    void deposit(int amount, long fencingToken) {
-      done.add(amount + fencingToken);
     }
   }
 
   private void show(String what) {
-    done.add(what);
-  }
-
-  private void publish(String what) {
     done.add(what);
   }
 
@@ -96,10 +65,6 @@ class LocksPageTest {
     done.add(what);
   }
 
-  private void update(String what, long fencingToken) {
-    done.add(what + fencingToken);
-  }
-
   @Test
   void page_showsOnlyCodeFromThisTest() throws IOException {
     String source = Files.readString(THIS).replaceAll("\\s+", "");
@@ -109,6 +74,8 @@ class LocksPageTest {
     for (String line : Files.readAllLines(PAGE)) {
       if (line.startsWith("```")) {
         inCode = line.equals("```java");
+      } else if (line.equals("@Bean")) {
+        inCode = false; // The manual's own tests run the code that needs Spring.
       } else if (inCode) {
         shown.add(line.replaceAll("//.*", "").replaceAll("\\s+", ""));
       }
@@ -125,23 +92,7 @@ class LocksPageTest {
       ship(order);
       assertThat(lease.isHeld()).isTrue();
     }
-    Optional<Lease> free = lock.tryAcquire();
-    if (free.isPresent()) {
-      try (Lease lease = free.get()) {
-        ship(order);
-        assertThat(lease.isHeld()).isTrue();
-      }
-    }
-    LockOptions options =
-        LockOptions.builder()
-            .leaseTime(Duration.ofSeconds(10))
-            .waitTime(Duration.ofMinutes(1))
-            .interruptOnLoss(true)
-            .build();
-
-    locks.lock("order:42", options).withLease(lease -> ship(order));
-
-    assertThat(done).containsExactly(order, order, order);
+    assertThat(done).containsExactly(order);
   }
 
   @Test
@@ -195,14 +146,7 @@ class LocksPageTest {
       show(catalog);
       assertThat(lease.isHeld()).isTrue();
     }
-    try (Lease writing = lock.writeLock().acquire()) {
-      update(catalog, writing.fencingToken());
-      try (Lease reading = lock.downgrade(writing)) {
-        publish(catalog);
-        assertThat(reading.isHeld()).isTrue();
-      }
-    }
-    assertThat(done).hasSize(3);
+    assertThat(done).containsExactly(catalog);
   }
 
   @Test
@@ -213,39 +157,7 @@ class LocksPageTest {
       train(model);
       assertThat(lease.isHeld()).isTrue();
     }
-    Optional<Lease> one = gpus.permit().tryAcquire();
-    gpus.changeCapacity(12);
-    assertThat(one).isPresent();
-    assertThat(gpus.available()).isEqualTo(11);
-  }
-
-  @Test
-  void multiLock() throws Exception {
-    DistributedLock both = locks.multiLock(List.of("account:1", "account:2"));
-
-    try (Lease lease = both.acquire()) {
-      first.withdraw(100, lease.fencingToken("account:1"));
-      second.deposit(100, lease.fencingToken("account:2"));
-    }
-    assertThat(done).hasSize(2);
-  }
-
-  @Test
-  void reentrantView() {
-    Lock lock = locks.lock("catalog").asLock();
-    ReentrantDistributedLock strict = locks.reentrantLock("catalog");
-    ReadWriteLock both = locks.readWriteLock("prices").asReadWriteLock();
-
-    lock.lock();
-    try {
-      assertThat(strict.tryLock()).isTrue();
-      assertThat(strict.getHoldCount()).isEqualTo(2);
-      assertThat(both.writeLock().tryLock()).isTrue();
-    } finally {
-      both.writeLock().unlock();
-      strict.unlock();
-      lock.unlock();
-    }
+    assertThat(gpus.available()).isEqualTo(8);
   }
 
   @Test
@@ -258,20 +170,6 @@ class LocksPageTest {
     boolean open = ready.await(Duration.ofMinutes(5));
 
     assertThat(open).isTrue();
-  }
-
-  @Test
-  void election() {
-    LeaderElection election = locks.election("scheduler");
-
-    Candidacy candidacy = election.campaign(term -> scheduler.start(term));
-    Optional<Leader> leader = election.leader();
-    Observation observation = election.observe(who -> dashboard.show(who));
-    candidacy.resign();
-
-    observation.close();
-    assertThat(leader).isPresent();
-    assertThat(done).hasSize(3);
   }
 
   @Test

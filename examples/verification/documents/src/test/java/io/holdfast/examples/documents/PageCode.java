@@ -2,7 +2,6 @@ package io.holdfast.examples.documents;
 
 import io.holdfast.lock.Lease;
 import io.holdfast.lock.LockClient;
-import io.holdfast.lock.ReentrantDistributedLock;
 import io.holdfast.lock.fencing.FencingGuard;
 import io.holdfast.lock.reactive.ReactiveLease;
 import io.holdfast.lock.redis.RedisScript;
@@ -14,8 +13,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.locks.Lock;
-import java.util.concurrent.locks.ReadWriteLock;
 import javax.sql.DataSource;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
@@ -88,11 +85,5 @@ final class PageCode {
         lease.releaseAfter(Duration.ofHours(1)); // the lock stays held for another hour
       }
     }
-  }
-
-  static void asLock(LockClient locks) {
-    Lock lock = locks.lock("catalog").asLock(); // a java.util.concurrent.locks.Lock
-    ReentrantDistributedLock strict = locks.reentrantLock("catalog"); // also a Lock
-    ReadWriteLock both = locks.readWriteLock("prices").asReadWriteLock();
   }
 }

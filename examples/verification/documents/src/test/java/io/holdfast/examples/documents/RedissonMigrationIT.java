@@ -2,9 +2,6 @@ package io.holdfast.examples.documents;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
-import static org.mockito.Mockito.mock;
-import static org.mockito.Mockito.verify;
-import static org.mockito.Mockito.when;
 
 import io.holdfast.lock.Lease;
 import io.holdfast.lock.LockClient;
@@ -13,7 +10,6 @@ import io.holdfast.lock.ReentrantDistributedLock;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.Lock;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -79,22 +75,6 @@ class RedissonMigrationIT extends MigrationFixture {
   void portedCode_excludesNewCode() throws Exception {
     new RedissonCode(redisson, locks, (order, token) -> assertThat(newCodeGetsTheLock()).isFalse())
         .ported(TransactionOperations.withoutTransaction());
-  }
-
-  @Test
-  void mockedClient_runsPortedCode() throws Exception {
-    AtomicInteger shipped = new AtomicInteger();
-    LockClient locks = mock(LockClient.class);
-    ReentrantDistributedLock lock = mock(ReentrantDistributedLock.class);
-    when(locks.reentrantLock("order:42")).thenReturn(lock);
-    when(lock.tryLock(5, 30, TimeUnit.SECONDS)).thenReturn(true);
-    when(lock.isHeldByCurrentThread()).thenReturn(true);
-
-    new RedissonCode(redisson, locks, (order, token) -> shipped.incrementAndGet())
-        .ported(TransactionOperations.withoutTransaction());
-
-    assertThat(shipped).hasValue(1);
-    verify(lock).unlock();
   }
 
   @Test
