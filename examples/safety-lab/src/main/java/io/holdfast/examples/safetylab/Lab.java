@@ -24,6 +24,14 @@ record Lab(Program program, long seed, Map<Scenario, Map<LockSetup, History>> ru
     return Objects.requireNonNull(runs.getOrDefault(scenario, Map.of()).get(setup));
   }
 
+  /** Returns in how many scenarios the setup kept out a second holder, or rejected its writes. */
+  long protectedScenarios(LockSetup setup) {
+    return program.scenarios().stream()
+        .map(scenario -> history(scenario, setup).verdict())
+        .filter(verdict -> verdict == Verdict.EXCLUSIVE || verdict == Verdict.REFUSED)
+        .count();
+  }
+
   /** Returns the verdicts of a scenario, in the order of the lock setups. */
   List<Verdict> verdicts(Scenario scenario) {
     return program.setups().stream().map(setup -> history(scenario, setup).verdict()).toList();

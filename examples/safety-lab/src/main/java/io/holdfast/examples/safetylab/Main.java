@@ -5,6 +5,8 @@ import java.io.IOException;
 import java.io.PrintStream;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
+import java.util.ArrayList;
+import java.util.List;
 
 /** The command line of the labs. */
 public final class Main {
@@ -43,6 +45,7 @@ public final class Main {
           Lab lab = Lab.play(program, arguments.seed());
           report(lab);
           write(lab, arguments);
+          conclude(lab);
           return program.isSuccessful().test(lab) ? ExitStatus.SUCCESS : ExitStatus.FAILURE;
         });
   }
@@ -54,6 +57,24 @@ public final class Main {
         out.printf("    %-32s%s%n", setup.title(), lab.history(scenario, setup).verdict().text());
       }
     }
+  }
+
+  private void conclude(Lab lab) {
+    int all = program.scenarios().size();
+    List<String> safe = new ArrayList<>();
+    out.printf("%nScenarios in which the data was protected%n");
+    for (LockSetup setup : program.setups()) {
+      long count = lab.protectedScenarios(setup);
+      out.printf("    %-32s%s of %s%n", setup.title(), count, all);
+      if (count == all) {
+        safe.add(setup.title());
+      }
+    }
+    out.printf(
+        "%nConclusion: %s.%n",
+        safe.isEmpty()
+            ? "no setup always protected the data"
+            : "the data was always protected only by " + String.join(" and by ", safe));
   }
 
   private void write(Lab lab, Arguments arguments) {
