@@ -84,13 +84,13 @@ final class Main {
               : StatusLine.seconds(row.votesAgainAfter()));
     }
     out.printf(
-        "%nThe lock was acquired %s times by %s workers:%n%s, %s; %s failed acquisitions.%n",
+        "%nThe lock was acquired %s times by %s workers:%n%s, %s.%n%s",
         detector.grants(),
         workerCount,
         detector.overlaps() == 0 ? "always exclusive" : detector.overlaps() + " OVERLAPPING LEASES",
         detector.nonIncreasingTokens() == 0
             ? "every fencing token higher than the one before"
             : detector.nonIncreasingTokens() + " FENCING TOKENS DID NOT INCREASE",
-        workers.failedAcquisitions());
+        workers.failures().explanation());
   }
 }

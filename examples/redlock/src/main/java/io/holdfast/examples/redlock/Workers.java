@@ -9,7 +9,6 @@ import io.holdfast.lock.redlock.RedLocks;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 
 /** Workers that contend for one lock. Each has its own client, like a separate process. */
@@ -24,7 +23,7 @@ final class Workers implements AutoCloseable {
 
   private final List<RedLockClient> clients = new ArrayList<>();
   private final List<Thread> threads = new ArrayList<>();
-  private final AtomicInteger failedAcquisitions = new AtomicInteger();
+  private final Failures failures = new Failures();
   private final OverlapDetector detector;
   private volatile boolean ending;
 
@@ -57,16 +56,15 @@ final class Workers implements AutoCloseable {
         LockSupport.parkNanos(WORK_NANOS);
         detector.releasing(lease);
       } catch (LockException e) {
-        failedAcquisitions.incrementAndGet();
+        failures.add(e);
       } catch (InterruptedException | IllegalStateException e) {
         return; // The demo has ended.
       }
     }
   }
 
-  /** Returns how many acquisitions failed. */
-  int failedAcquisitions() {
-    return failedAcquisitions.get();
+  Failures failures() {
+    return failures;
   }
 
   /** Returns the state of the masters as seen by the first worker. */

@@ -84,6 +84,7 @@ class RedLockExampleIT {
     assertThat(status).describedAs(output() + errors()).isZero();
     assertThat(output())
         .contains("always exclusive, every fencing token higher than the one before")
+        .containsAnyOf("No acquisition failed.", "Failed acquisitions: ")
         .doesNotContain("not in time");
     assertThat(errors()).contains("DOWN").contains("waits").contains("5 of 5 vote");
   }
