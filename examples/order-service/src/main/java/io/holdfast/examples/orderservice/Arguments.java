@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The parsed command line. Error messages do not contain URIs, because they may include a password.
  *
- * @param time how long customers place orders
+ * @param time how long customers place orders at least
  * @param redisUri the Redis to use, or null for an embedded one
  * @param serve whether to run until interrupted
  * @param locks whether annotated methods acquire their locks
@@ -24,7 +24,8 @@ record Arguments(
       A Spring Boot service in two processes, with one database and one Redis. Customers order
       more of each article than is in stock, and both processes schedule a report every 4 seconds.
 
-        --seconds N      how long customers place orders, 8 to 3600 (default 20)
+        --seconds N      how long customers place orders, 8 to 3600 (default 20); they
+                         continue until all is sold out
         --redis URI      use this Redis instead of an embedded server:
                          redis://[user:password@]host[:port][/database], rediss:// for TLS,
                          or redis-sentinel://[password@]host[:port],...#masterName
@@ -33,7 +34,7 @@ record Arguments(
         --without-locks  disable the locks of annotated methods, to see what goes wrong
         --help           show this text
 
-      Exit status: 0 if nothing was oversold and each report ran once, 1 if not, 2 for invalid
+      Exit status: 0 if each piece was sold once and each report ran once, 1 if not, 2 for invalid
       arguments or a service that cannot be started.
       """;
 

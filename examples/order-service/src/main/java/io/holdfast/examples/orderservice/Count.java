@@ -46,12 +46,24 @@ record Count(
     return orders > 0 && failures == 0 && articles.stream().allMatch(one -> one.wrong() == 0);
   }
 
+  /** A shop that has stock left has not met the race for the last piece. */
+  private boolean isSoldOut() {
+    return articles.stream().allMatch(Warehouse.Article::isSoldOut);
+  }
+
+  private String verdictOnSales() {
+    if (!isNothingOversold()) {
+      return "NOT ALL SOLD ONCE";
+    }
+    return isSoldOut() ? "sold out, and nothing oversold" : "NOT SOLD OUT";
+  }
+
   boolean hasOneReportPerTick() {
     return !ticks.isEmpty() && reports.stream().sorted().toList().equals(ticks);
   }
 
   boolean isCorrect() {
-    return isNothingOversold() && hasOneReportPerTick();
+    return isSoldOut() && isNothingOversold() && hasOneReportPerTick();
   }
 
   /** Returns a human-readable table. */
@@ -70,7 +82,7 @@ record Count(
         String.format(
             "%n%-46s%s%n",
             "%d orders in %d processes, %d failed:".formatted(orders, sellers, failures),
-            isNothingOversold() ? "nothing oversold" : "NOT ALL SOLD ONCE"));
+            verdictOnSales()));
     long most =
         reports.stream().mapToInt(tick -> Collections.frequency(reports, tick)).max().orElse(0);
     table.append(

@@ -14,6 +14,11 @@ final class Demo {
   private static final int SERVE_CUSTOMERS = 2;
   private static final Duration SERVE_PAUSE = Duration.ofMillis(300);
 
+  /** How much longer a slow machine may take to sell out. */
+  private static final Duration OVERTIME = Duration.ofMinutes(5);
+
+  private static final Duration STOCK_CHECK = Duration.ofMillis(100);
+
   /** A report must be written within this time, or it counts as missing. */
   private static final Duration WRITTEN_WITHIN = Duration.ofSeconds(3);
 
@@ -48,16 +53,27 @@ final class Demo {
 
   private Count sell(Deployment deployment) throws InterruptedException {
     err.printf(
-        "%d customers place orders for %d s%s ...%n",
+        "%d customers place orders for at least %d s, until all is sold out%s ...%n",
         CUSTOMERS, arguments.time().toSeconds(), arguments.locks() ? "" : ", without locks");
     long firstTick = Report.tickAt(clock.millis()) + 1;
     Customers customers = new Customers(deployment.uris(), Duration.ZERO, false);
     customers.start(CUSTOMERS);
     // The latch is never counted down; this waits for the given time.
     new CountDownLatch(1).await(arguments.time().toMillis(), TimeUnit.MILLISECONDS);
+    awaitSoldOut(deployment.warehouse(), customers);
     customers.stop();
     long lastTick = clock.millis() - WRITTEN_WITHIN.toMillis();
     return Count.of(
         deployment.warehouse(), customers, firstTick, lastTick / Report.TICK.toMillis());
+  }
+
+  /** Waits until nothing is left, an order has failed, or the overtime has passed. */
+  static void awaitSoldOut(Warehouse warehouse, Customers customers) throws InterruptedException {
+    long startedAt = System.nanoTime();
+    while (!warehouse.isSoldOut()
+        && customers.failed() == 0
+        && System.nanoTime() - startedAt < OVERTIME.toNanos()) {
+      new CountDownLatch(1).await(STOCK_CHECK.toMillis(), TimeUnit.MILLISECONDS);
+    }
   }
 }

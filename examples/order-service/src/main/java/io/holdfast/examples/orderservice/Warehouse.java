@@ -20,7 +20,7 @@ final class Warehouse implements AutoCloseable {
   static final List<String> ARTICLES = List.of("coffee", "honey", "rice", "salt", "tea");
 
   /** The initial stock of each article. */
-  static final int PIECES = 200;
+  static final int PIECES = 50;
 
   private static final String NAME = "mem:warehouse";
 
@@ -72,6 +72,10 @@ final class Warehouse implements AutoCloseable {
    */
   record Article(String name, int delivered, int left, int sold) {
 
+    boolean isSoldOut() {
+      return left == 0;
+    }
+
     /** Returns by how many pieces the stock and the orders differ. */
     int wrong() {
       return Math.abs(delivered - left - sold);
@@ -86,6 +90,10 @@ final class Warehouse implements AutoCloseable {
         GROUP BY s.article, s.delivered, s.pieces ORDER BY s.article
         """,
         row -> new Article(row.getString(1), row.getInt(2), row.getInt(3), row.getInt(4)));
+  }
+
+  boolean isSoldOut() {
+    return articles().stream().allMatch(Article::isSoldOut);
   }
 
   /** Returns the due times of all reports, in the order in which they were written. */

@@ -46,9 +46,9 @@ class OrderServiceIT {
 
       customers.start(4);
       try {
-        await()
-            .atMost(Duration.ofMinutes(5))
-            .until(() -> customers.sold() >= 20 && !warehouse.reports().isEmpty());
+        Demo.awaitSoldOut(warehouse, customers);
+        assertThat(warehouse.articles()).allMatch(article -> article.sold() == Warehouse.PIECES);
+        await().atMost(Duration.ofMinutes(5)).until(() -> !warehouse.reports().isEmpty());
       } finally {
         customers.stop();
       }

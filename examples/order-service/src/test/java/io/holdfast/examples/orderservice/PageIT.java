@@ -78,7 +78,7 @@ class PageIT {
 
   @Test
   void page_showsTheStock() {
-    assertThat(dom).contains("<td>tea</td><td>200</td><td>6</td><td>194</td>");
+    assertThat(dom).contains("<td>tea</td><td>50</td><td>6</td><td>44</td>");
   }
 
   @Test
