@@ -16,16 +16,22 @@ final class LockCode {
 
   private LockCode() {}
 
-  /** The methods of the reader's own class. */
-  abstract static class Service {
+  /** The reader's own class, whose methods all do the same work. */
+  record Service(Runnable work) {
 
-    abstract void show(String catalog);
+    private void show(String catalog) {
+      work.run();
+    }
 
-    abstract void train(String model);
+    private void train(String model) {
+      work.run();
+    }
 
-    abstract void ship(String what);
+    private void ship(String what) {
+      work.run();
+    }
 
-    abstract void alert(LossReason reason);
+    private void alert(LossReason reason) {}
 
     void refusingRepetitions(LockClient locks, String order) {
       if (locks.lock("ship:42").tryHoldFor(Duration.ofMinutes(5))) {
@@ -33,13 +39,15 @@ final class LockCode {
       }
     }
 
-    void mutex(LockClient locks, String order, List<String> parcels) throws InterruptedException {
+    void mutex(LockClient locks, String order) throws InterruptedException {
       DistributedLock lock = locks.lock("order:42");
 
       try (Lease lease = lock.acquire()) { // waits up to 10 s, then LockTimeoutException
         ship(order);
       }
+    }
 
+    void checkingForALoss(DistributedLock lock, List<String> parcels) throws InterruptedException {
       try (Lease lease = lock.acquire()) {
         lease.onLost(loss -> alert(loss.reason())); // once, on a callback thread
         for (String parcel : parcels) {

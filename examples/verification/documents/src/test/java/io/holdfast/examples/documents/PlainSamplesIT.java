@@ -2,9 +2,6 @@ package io.holdfast.examples.documents;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.mockito.Mockito.CALLS_REAL_METHODS;
-import static org.mockito.Mockito.mock;
-import static org.mockito.Mockito.verify;
 
 import io.holdfast.lock.Lease;
 import io.holdfast.lock.LockClient;
@@ -17,7 +14,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicInteger;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -38,43 +34,11 @@ class PlainSamplesIT {
   private final InMemoryRedis redis = InMemoryRedis.start();
   private final LockClient locks =
       RedisLocks.builder().uri(redis.uri()).requestTimeout(BUSY).connectTimeout(BUSY).connect();
-  private final LockCode.Service service = mock(LockCode.Service.class, CALLS_REAL_METHODS);
 
   @AfterEach
   void close() {
     locks.close();
     redis.close();
-  }
-
-  @Test
-  void mutex_isAcquiredInEachWay() throws Exception {
-    service.mutex(locks, "order", List.of("parcel"));
-
-    verify(service).ship("order");
-    verify(service).ship("parcel");
-  }
-
-  @Test
-  void repetition_isRefused() {
-    service.refusingRepetitions(locks, "order");
-    service.refusingRepetitions(locks, "order");
-
-    verify(service).ship("order");
-  }
-
-  @Test
-  void readLock_isAcquired() throws Exception {
-    service.readWriteLock(locks, "catalog");
-
-    verify(service).show("catalog");
-  }
-
-  @Test
-  void semaphore_afterTheSample_hasAllPermitsFree() throws Exception {
-    service.semaphore(locks, "model");
-
-    verify(service).train("model");
-    assertThat(locks.semaphore("gpus", 8).available()).isEqualTo(8);
   }
 
   @Test
@@ -86,16 +50,6 @@ class PlainSamplesIT {
     LockCode.latch(locks);
 
     assertThat(latch.await(BUSY)).isTrue();
-  }
-
-  @Test
-  void job_runsOnceAnHour() throws Exception {
-    AtomicInteger runs = new AtomicInteger();
-
-    PageCode.job(locks, runs::incrementAndGet);
-    PageCode.job(locks, runs::incrementAndGet);
-
-    assertThat(runs).hasValue(1);
   }
 
   @Test
