@@ -245,7 +245,7 @@ Verify(c) ==
                  validUntil, grantedUntil, lastToken, rose, forcedOn, mustEndBy>>
 
 (* The holder locks a free node again. The request may arrive after the lease has expired. It *)
-(* can undo a forced release on that node: see "Limits" in docs/redlock.md.                   *)
+(* can undo a forced release on that node: see docs/contributing/protocol.md.                 *)
 Keep(c, n) ==
   /\ Holds(c)
   /\ ~Locked(n)

@@ -13,9 +13,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /**
- * The problem of a majority that is collected slowly (docs/redlock.md): client 1 has A, B and C,
- * but its key on A expires first; client 2 has D and E, and completes its majority with A. A naive
- * client and this library run on the same links with the same delays.
+ * The problem of a majority that is collected slowly (see the protocol page): client 1 has A, B and
+ * C, but its key on A expires first; client 2 has D and E, and completes its majority with A. A
+ * naive client and this library run on the same links with the same delays.
  */
 class SeedScenarioTest {
 

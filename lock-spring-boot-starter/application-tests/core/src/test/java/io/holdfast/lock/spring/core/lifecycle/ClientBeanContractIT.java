@@ -59,7 +59,7 @@ class ClientBeanContractIT extends KindsContractTest {
     }
   }
 
-  /** The only difference from a plain client: see docs/locks.md. */
+  /** The only difference from a plain client: see {@code Candidate.elected}. */
   @Override
   protected boolean keepsTermOfFailedLeader() {
     return true;
