@@ -52,7 +52,7 @@ public class Shop {
 
   /** Runs once an hour, on one of the instances. */
   @Scheduled(fixedRate = 1, timeUnit = HOURS)
-  @DistributedJob
+  @DistributedJob(name = "report", maxHold = "10m")
   public void report() {
     database.sql("INSERT INTO report SELECT SUM(balance) FROM account").update();
   }
