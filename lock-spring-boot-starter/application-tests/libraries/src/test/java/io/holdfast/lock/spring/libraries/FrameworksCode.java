@@ -17,7 +17,7 @@ import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.interceptor.DefaultTransactionAttribute;
 import org.springframework.transaction.interceptor.TransactionAttribute;
 
-/** Code from docs/frameworks.md and docs/mistakes.md about caches, Batch and Modulith. */
+/** Code from docs/frameworks.md about caches, Batch and Modulith. */
 final class FrameworksCode {
 
   private FrameworksCode() {}

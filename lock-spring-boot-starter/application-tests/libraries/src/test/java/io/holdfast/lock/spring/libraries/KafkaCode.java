@@ -5,6 +5,7 @@ import io.holdfast.lock.spring.DistributedLock;
 import java.util.List;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.springframework.context.annotation.Bean;
+import org.springframework.core.NestedRuntimeException;
 import org.springframework.kafka.annotation.KafkaListener;
 import org.springframework.kafka.listener.ConsumerRecordRecoverer;
 import org.springframework.kafka.listener.DefaultErrorHandler;
@@ -40,7 +41,7 @@ final class KafkaCode {
     DefaultErrorHandler errorHandler(ConsumerRecordRecoverer deadLetters) {
       ConsumerRecordRecoverer recoverer =
           (record, failure) -> {
-            if (failure.getCause() instanceof LockException e) {
+            if (failure instanceof NestedRuntimeException e && e.contains(LockException.class)) {
               throw e; // Kafka delivers the records again
             }
             deadLetters.accept(record, failure);

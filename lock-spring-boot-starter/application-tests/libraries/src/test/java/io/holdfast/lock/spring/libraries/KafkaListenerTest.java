@@ -1,10 +1,16 @@
 package io.holdfast.lock.spring.libraries;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import static org.awaitility.Awaitility.await;
 
 import io.holdfast.lock.Lease;
+import io.holdfast.lock.LeaseLostException;
+import io.holdfast.lock.LockOptions;
+import io.holdfast.lock.LockTimeoutException;
 import io.holdfast.lock.spring.HeldLock;
+import io.holdfast.lock.spring.LockAssert;
 import io.holdfast.lock.spring.core.LockFixture;
 import java.time.Duration;
 import java.util.Collection;
@@ -30,6 +36,7 @@ import org.springframework.kafka.config.ConcurrentKafkaListenerContainerFactory;
 import org.springframework.kafka.core.ConsumerFactory;
 import org.springframework.kafka.listener.ConsumerRecordRecoverer;
 import org.springframework.kafka.listener.DefaultErrorHandler;
+import org.springframework.messaging.MessagingException;
 
 /** Runs the manual's batch listener and error handler in a container of Spring Kafka. */
 class KafkaListenerTest extends LockFixture {
@@ -148,6 +155,56 @@ class KafkaListenerTest extends LockFixture {
 
     assertThat(booked).hasSize(RECORDS);
     assertThat(deadLetters).isEmpty();
+  }
+
+  /** Spring Cloud Stream wraps the exception of a function in that way. */
+  @Test
+  void lockFailure_insideOtherExceptions_losesNoRecord() {
+    LockTimeoutException busy = timeoutOf("account:key0");
+
+    listening(
+            records -> {
+              if (backlog.deliveries.get() == 1) {
+                throw new MessagingException("in a handler", busy);
+              }
+              booked.addAll(records);
+            })
+        .run(context -> awaitCommit());
+
+    assertThat(booked).hasSize(RECORDS);
+    assertThat(deadLetters).isEmpty();
+  }
+
+  private static LockTimeoutException timeoutOf(String name) {
+    LockOptions once = LockOptions.builder().waitTime(Duration.ZERO).build();
+    try (Lease elsewhere = holdElsewhere(name)) {
+      assertThat(elsewhere.isHeld()).isTrue();
+      return catchThrowableOfType(
+          LockTimeoutException.class, () -> rival().lock(name, once).acquire());
+    }
+  }
+
+  @Test
+  void lostLease_deliversProcessedRecordsAgain() {
+    listening(
+            records -> {
+              if (booked.isEmpty()) {
+                forceRelease("account:key0");
+                awaitLoss();
+              }
+              booked.addAll(records);
+            })
+        .withPropertyValues("holdfast.lock.fail-on-loss=true")
+        .run(context -> awaitCommit());
+
+    assertThat(booked).hasSize(2 * RECORDS);
+    assertThat(deadLetters).isEmpty();
+  }
+
+  private static void awaitLoss() {
+    await()
+        .pollInSameThread()
+        .until(() -> catchThrowable(LockAssert::assertHeld) instanceof LeaseLostException);
   }
 
   @Test

@@ -4,7 +4,7 @@ import io.holdfast.lock.spring.DistributedLock;
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 
-/** The annotation of docs/duplicates.md. */
+/** The annotation of docs/frameworks.md. */
 @Retention(RetentionPolicy.RUNTIME)
 @DistributedLock(
     name = "submit",

@@ -43,7 +43,7 @@ import org.springframework.web.bind.annotation.RestController;
 import org.springframework.web.context.request.WebRequest;
 import org.springframework.web.multipart.MultipartFile;
 
-/** Runs the recipe of docs/duplicates.md on the kinds of arguments that controllers have. */
+/** Runs the recipe of docs/frameworks.md on the kinds of arguments that controllers have. */
 @Tag("ci")
 class NoDuplicatesTest extends LockFixture {
 

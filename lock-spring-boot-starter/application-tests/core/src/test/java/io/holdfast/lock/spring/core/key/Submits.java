@@ -23,7 +23,13 @@ import tools.jackson.databind.module.SimpleModule;
 import tools.jackson.databind.ser.std.ToStringSerializerBase;
 
 /**
- * Describes the user and the arguments of a request, for the annotation of docs/duplicates.md.
+ * Describes the user and the arguments of a request, for the annotation of docs/frameworks.md.
+ * Works with Spring MVC, and Jackson 2 or 3.
+ *
+ * <p>Add other injected types to {@code NO_INPUT}, such as the class of your {@code
+ * AuthenticationPrincipal}. Change {@link #user()} if your login does not set {@code
+ * getRemoteUser()}, which Spring Security does. Anonymous visitors with the same address and no
+ * session count as one user.
  *
  * <p>Form objects count as equal if their getters and public fields, including inherited ones, have
  * the same values. A form must not contain cycles.
