@@ -8,7 +8,6 @@ import io.holdfast.lock.Lease;
 import io.holdfast.lock.LeaseLostException;
 import io.holdfast.lock.LockClient;
 import io.holdfast.lock.LockOptions;
-import io.holdfast.lock.LockUnavailableException;
 import io.holdfast.lock.LossReason;
 import io.holdfast.lock.spring.DistributedLock;
 import io.holdfast.lock.spring.HeldLock;
@@ -28,7 +27,6 @@ import org.junit.jupiter.api.Test;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.annotation.Bean;
-import org.springframework.web.method.annotation.ExceptionHandlerMethodResolver;
 
 /** Runs the manual's advice about keys, leaders and options, each with the trap that it avoids. */
 @Tag("ci")
@@ -209,14 +207,5 @@ class AdviceIT {
 
           assertThat(locks.semaphore("gpus", 2).capacity()).isEqualTo(2);
         });
-  }
-
-  @Test
-  void handlerOfTheGuide_coversALostLease() {
-    var handlers = new ExceptionHandlerMethodResolver(LockErrors.class);
-
-    assertThat(handlers.resolveMethodByExceptionType(LeaseLostException.class))
-        .isNotNull()
-        .isEqualTo(handlers.resolveMethodByExceptionType(LockUnavailableException.class));
   }
 }

@@ -2,18 +2,14 @@ package io.holdfast.examples.documents;
 
 import io.holdfast.lock.Lease;
 import io.holdfast.lock.LockClient;
-import io.holdfast.lock.fencing.FencingGuard;
 import io.holdfast.lock.reactive.ReactiveLease;
 import io.holdfast.lock.redis.RedisScript;
 import io.lettuce.core.ScriptOutputType;
 import io.lettuce.core.api.sync.RedisCommands;
-import java.sql.Connection;
-import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
-import javax.sql.DataSource;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
@@ -39,10 +35,6 @@ final class PageCode {
     Flux<Row> rows();
   }
 
-  interface Wallets {
-    void close(Connection connection, long id);
-  }
-
   static CompletionStage<Receipt> async(LockClient locks, AsyncShop shop, String order) {
     CompletionStage<Receipt> receipt =
         locks.lock("order:42").withLeaseAsync(lease -> shop.pay(order, lease.fencingToken()));
@@ -54,18 +46,6 @@ final class PageCode {
         ReactiveLease.mono(locks.lock("order:42"), lease -> shop.pay(order, lease.fencingToken()));
     Flux<Row> rows = ReactiveLease.flux(locks.lock("report"), lease -> report.rows());
     return Flux.<Object>from(receipt).concatWith(rows);
-  }
-
-  static void fencing(LockClient locks, DataSource dataSource, Wallets wallets)
-      throws SQLException, InterruptedException {
-    FencingGuard guard = FencingGuard.create();
-    try (Connection connection = dataSource.getConnection()) {
-      guard.createTable(connection); // unless it exists
-    }
-
-    try (Lease lease = locks.lock("wallet:42").acquire()) {
-      guard.inTransaction(dataSource, lease, connection -> wallets.close(connection, 42));
-    }
   }
 
   static void guardedWrite(RedisCommands<String, String> redis, Lease lease) {

@@ -11,16 +11,11 @@ import io.lettuce.core.RedisClient;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.springframework.jdbc.datasource.embedded.EmbeddedDatabase;
-import org.springframework.jdbc.datasource.embedded.EmbeddedDatabaseBuilder;
-import org.springframework.jdbc.datasource.embedded.EmbeddedDatabaseType;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
@@ -72,23 +67,6 @@ class PlainSamplesIT {
         PageCode.reactive(locks, (order, token) -> Mono.just(receipt), () -> Flux.just(row), "42");
 
     assertThat(results.collectList().block(BUSY)).containsExactly(receipt, row);
-  }
-
-  @Test
-  void fencingGuard_runsTheTransaction() throws Exception {
-    EmbeddedDatabase database =
-        new EmbeddedDatabaseBuilder()
-            .setType(EmbeddedDatabaseType.H2)
-            .generateUniqueName(true)
-            .build();
-    List<Long> closed = new ArrayList<>();
-    try {
-      PageCode.fencing(locks, database, (connection, id) -> closed.add(id));
-    } finally {
-      database.shutdown();
-    }
-
-    assertThat(closed).containsExactly(42L);
   }
 
   @Test

@@ -19,7 +19,7 @@ class SamplesTest {
       Repository.ROOT.resolve(
           "lock-redis/src/test/java/io/holdfast/lock/redis/FaultRecipesIT.java");
 
-  /** The recipe of docs/duplicates.md, which needs a web server. */
+  /** The recipe of docs/frameworks.md, which needs a web server. */
   private static final Path DUPLICATES =
       Repository.ROOT.resolve(
           "lock-spring-boot-starter/application-tests/core/src/test/java/io/holdfast/lock/spring/core/key");
@@ -28,15 +28,6 @@ class SamplesTest {
   private static final Path FRAMEWORKS =
       Repository.ROOT.resolve(
           "lock-spring-boot-starter/application-tests/libraries/src/test/java/io/holdfast/lock/spring/libraries");
-
-  /** The recipe for a job that commits only once, which needs PostgreSQL. */
-  private static final Path JOB_RECIPE =
-      Repository.ROOT.resolve(
-          "lock-spring-boot-starter/application-tests/fencing/src/test/java/io/holdfast/lock/spring/fencing/PostgresJobRecipeIT.java");
-
-  /** The test slices of docs/spring.md. */
-  private static final Path SLICES =
-      Repository.ROOT.resolve("lock-spring-boot-starter/application-tests/jpa/src/test");
 
   /** A project that .ci/run --all builds and tests with Maven and with Gradle. */
   private static final Path SERVICE = Repository.ROOT.resolve("examples/small-service");
@@ -58,8 +49,6 @@ class SamplesTest {
         withoutSpaces(
             Repository.text(MODULE, ".java")
                 + Repository.read(RECIPES)
-                + Repository.read(JOB_RECIPE)
-                + Repository.text(SLICES, ".java")
                 + Repository.text(FRAMEWORKS, ".java")
                 + Repository.text(DUPLICATES, ".java"));
     List<String> missing = new ArrayList<>();

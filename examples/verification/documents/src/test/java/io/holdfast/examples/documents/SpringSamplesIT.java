@@ -9,7 +9,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.holdfast.examples.documents.bank.Database;
 import io.holdfast.lock.LockClient;
 import io.holdfast.lock.LockTimeoutException;
-import io.holdfast.lock.LockUnavailableException;
 import io.holdfast.lock.spring.HeldLock;
 import io.holdfast.server.embedded.InMemoryRedis;
 import java.util.ArrayList;
@@ -33,7 +32,6 @@ import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
-import org.springframework.scheduling.annotation.EnableScheduling;
 import org.springframework.transaction.support.TransactionTemplate;
 
 /** Runs the samples for Spring together, in an application that fails on any mistake. */
@@ -49,14 +47,8 @@ class SpringSamplesIT {
   private static final List<String> HELD = new CopyOnWriteArrayList<>();
 
   @EnableAutoConfiguration
-  @EnableScheduling
   @Import(Database.class)
   static class Application {
-
-    @Bean
-    SpringCode.Accounts accounts() {
-      return id -> work();
-    }
 
     @Bean
     SpringKeysCode.Accounts transfers() {
@@ -64,31 +56,8 @@ class SpringSamplesIT {
     }
 
     @Bean
-    SpringCode.Reports reports() {
-      return () -> {};
-    }
-
-    @Bean
-    SpringCode.Shops shops() {
-      return shop -> work();
-    }
-
-    @Bean
     SpringCode.Bookings bookings() {
       return id -> work();
-    }
-
-    @Bean
-    SpringCode.Wallets wallets() {
-      return id -> work();
-    }
-
-    @Bean
-    SpringCode.Geocoder geocoder() {
-      return address -> {
-        work();
-        return new SpringCode.Place(address);
-      };
     }
 
     @Bean
@@ -108,12 +77,8 @@ class SpringSamplesIT {
         start(
             redis,
             SpringCode.Service.class,
-            SpringCode.NightlyReport.class,
-            SpringCode.NamedReport.class,
-            SpringCode.FrequentCases.class,
             SpringCode.Ported.class,
-            SpringCode.FencedService.class,
-            SpringCode.Parts.class,
+            SpringCode.Tenants.class,
             SpringKeysCode.class);
     locks = application.getBean(LockClient.class);
   }
@@ -151,29 +116,16 @@ class SpringSamplesIT {
   @Test
   void annotatedMethods_holdTheLocksThatThePagesName() {
     application.getBean(SpringKeysCode.class).transfer("a", "b");
-    application.getBean(SpringCode.FrequentCases.class).find("Berlin");
     application.getBean(SpringCode.Ported.class).fromLock4j("berlin", 42, SpringSamplesIT::work);
 
-    assertThat(HELD).containsExactly("account:a", "account:b", "geocoder", "order:berlin.42");
+    assertThat(HELD).containsExactly("account:a", "account:b", "order:berlin.42");
   }
 
   @Test
-  void busySemaphore_callsTheFallback() throws InterruptedException {
-    SpringCode.FrequentCases cases = application.getBean(SpringCode.FrequentCases.class);
+  void keyWithTheTenant_namesALockOfThatTenant() {
+    application.getBean(SpringCode.Tenants.class).cancel(42);
 
-    locks
-        .semaphore("geocoder", 5)
-        .permits(5)
-        .withLease(all -> assertThat(cases.find("Berlin")).isSameAs(cases.whenBusy("Berlin")));
-  }
-
-  @Test
-  void fencedMethods_holdTheLocksThatThePagesName() {
-    application.getBean(SpringCode.FencedService.class).close(42);
-    application.getBean(SpringCode.Parts.class).cancel(42);
-    application.getBean(SpringCode.Parts.class).export("berlin");
-
-    assertThat(HELD).containsExactly("wallet:42", "booking:acme/42", "export:berlin");
+    assertThat(HELD).containsExactly("booking:acme/42");
   }
 
   @Test
@@ -188,7 +140,7 @@ class SpringSamplesIT {
                     mapping(line -> line.contains("fenced = true"), toSet())));
 
     assertThat(fenced)
-        .containsKeys("account", "wallet")
+        .containsKeys("account", "concert")
         .allSatisfy((name, values) -> assertThat(values).as(name).hasSize(1));
   }
 
@@ -201,42 +153,8 @@ class SpringSamplesIT {
   }
 
   @Test
-  void jobs_canBeCalled() throws Exception {
-    application.getBean(SpringCode.NightlyReport.class).report();
-    application.getBean(SpringCode.FrequentCases.class).closeDay();
-    application.getBean(SpringCode.FrequentCases.class).importPayments();
-
-    assertNeeds("report", application.getBean(SpringCode.NamedReport.class)::report);
-  }
-
-  @Test
   void ownAnnotation_locks() throws Exception {
     assertNeeds("order:7", () -> application.getBean(SpringCode.Ported.class).withOwnAnnotation(7));
-  }
-
-  @Test
-  void duplicate_getsStatus409() {
-    SpringCode.Ported service = application.getBean(SpringCode.Ported.class);
-    service.remind("42");
-
-    assertThatThrownBy(() -> service.remind("42"))
-        .isInstanceOfSatisfying(
-            LockTimeoutException.class,
-            e -> assertThat(new LockErrors().inUse(e).getStatus()).isEqualTo(409));
-  }
-
-  @Test
-  void call_whileRedisIsDown_getsStatus503() {
-    ConfigurableApplicationContext abandoned;
-    try (InMemoryRedis other = InMemoryRedis.start()) {
-      abandoned = start(other, SpringCode.Ported.class);
-    }
-    try (abandoned) {
-      assertThatThrownBy(() -> abandoned.getBean(SpringCode.Ported.class).remind("42"))
-          .isInstanceOfSatisfying(
-              LockUnavailableException.class,
-              e -> assertThat(new LockErrors().unavailable(e).getStatus()).isEqualTo(503));
-    }
   }
 
   @Test
@@ -244,11 +162,9 @@ class SpringSamplesIT {
     TransactionTemplate transactions = application.getBean(TransactionTemplate.class);
     List<Object> done = new ArrayList<>();
 
-    SpringCode.transactionInsideALease(locks, transactions, done::add, 1);
-
     new RedissonCode(null, locks, (order, token) -> done.add(order)).ported(transactions);
 
-    assertThat(done).containsExactly(1L, "42");
+    assertThat(done).containsExactly("42");
   }
 
   @Test

@@ -14,12 +14,12 @@ import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.nio.charset.StandardCharsets;
+import java.sql.Connection;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
@@ -35,6 +35,7 @@ import org.springframework.core.env.PropertiesPropertySource;
 import org.springframework.core.io.ByteArrayResource;
 import org.springframework.jdbc.core.simple.JdbcClient;
 import org.springframework.jdbc.datasource.DelegatingDataSource;
+import org.springframework.jdbc.datasource.SingleConnectionDataSource;
 import org.springframework.jdbc.datasource.embedded.EmbeddedDatabase;
 import org.springframework.jdbc.datasource.embedded.EmbeddedDatabaseBuilder;
 import org.springframework.jdbc.datasource.embedded.EmbeddedDatabaseType;
@@ -83,12 +84,17 @@ final class TwoInstancesFixture implements AutoCloseable {
     @Override
     public void run() {
       runs.incrementAndGet();
-      count(jdbc, "work");
+      count(jdbc);
       duringWork.getAndSet(() -> {}).run();
       jdbc.sql("INSERT INTO work VALUES (1)").update();
       if (failsOnce.getAndSet(false)) {
         throw new IllegalStateException("The work fails");
       }
+    }
+
+    /** Does the work on a connection that Spring does not manage. */
+    void runOn(Connection connection) {
+      new Work(JdbcClient.create(new SingleConnectionDataSource(connection, true))).run();
     }
   }
 
@@ -204,7 +210,7 @@ final class TwoInstancesFixture implements AutoCloseable {
 
   /** Returns how often the work has been committed, on both instances. */
   int commits() {
-    return count(jdbc, "work");
+    return count(jdbc);
   }
 
   /** Runs the action in the middle of the next work, on that work's thread. */
@@ -288,9 +294,7 @@ final class TwoInstancesFixture implements AutoCloseable {
     return lease.isPresent();
   }
 
-  /** The holder continues when the other call has ended, or waits for one of the holder's rows. */
   private String overtaken(Call call, ApplicationContext holder, ApplicationContext other) {
-    List<CompletableFuture<String>> overtaking = new CopyOnWriteArrayList<>();
     double earlierLosses = losses(holder);
     duringNextWork(
         () -> {
@@ -298,16 +302,9 @@ final class TwoInstancesFixture implements AutoCloseable {
           if (holder == first) {
             patiently().until(() -> losses(holder) > earlierLosses);
           }
-          overtaking.add(onNewThread(call, other));
-          patiently().until(() -> overtaking.get(0).isDone() || isASessionBlocked());
+          onNewThread(call, other).join();
         });
-    String exception = exceptionOf(call, holder);
-    overtaking.forEach(CompletableFuture::join);
-    return exception;
-  }
-
-  private boolean isASessionBlocked() {
-    return count(jdbc, "information_schema.sessions WHERE blocker_id IS NOT NULL") > 0;
+    return exceptionOf(call, holder);
   }
 
   /** Returns how many losses the instance has noticed. */
@@ -321,8 +318,8 @@ final class TwoInstancesFixture implements AutoCloseable {
     return await().atMost(Duration.ofSeconds(90)).pollInterval(Duration.ofMillis(10));
   }
 
-  private static int count(JdbcClient jdbc, String rows) {
-    return jdbc.sql("SELECT COUNT(*) FROM " + rows).query(Integer.class).single();
+  private static int count(JdbcClient jdbc) {
+    return jdbc.sql("SELECT COUNT(*) FROM work").query(Integer.class).single();
   }
 
   private static CompletableFuture<String> onNewThread(Call call, ApplicationContext instance) {

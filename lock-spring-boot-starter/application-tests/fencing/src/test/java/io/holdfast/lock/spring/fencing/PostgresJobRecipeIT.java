@@ -18,6 +18,7 @@ import io.holdfast.server.testing.RespClient;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.LocalDate;
 import java.time.ZoneOffset;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -42,7 +43,7 @@ import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
 import org.springframework.transaction.annotation.EnableTransactionManagement;
 import org.springframework.transaction.annotation.Transactional;
 
-/** Runs the recipe for a job that commits once, while Redis restarts from an older snapshot. */
+/** Runs the unique key of docs/jobs.md, while Redis restarts from an older snapshot. */
 @DisplayName("[postgresql]")
 @EnabledIf(value = "isAvailable", disabledReason = "PostgreSQL or redis-server is not installed")
 @Tag("ci")
@@ -60,18 +61,16 @@ class PostgresJobRecipeIT {
 
   class Invoices {
     @Transactional
-    public void create(Instant time) {
-      jdbc.sql("INSERT INTO job_run VALUES ('invoices', ?)")
-          .param(time.atOffset(ZoneOffset.UTC))
-          .update();
-      insertInvoices(time);
+    public void create(LocalDate day) {
+      jdbc.sql("INSERT INTO job_run VALUES ('invoices', ?)").param(day).update();
+      insertInvoices(day);
     }
   }
 
   class UnguardedInvoices extends Invoices {
     @Override
-    public void create(Instant time) {
-      insertInvoices(time);
+    public void create(LocalDate day) {
+      insertInvoices(day);
     }
   }
 
@@ -85,7 +84,7 @@ class PostgresJobRecipeIT {
     @Scheduled(cron = "0 0 ${hour} * * *", zone = "UTC")
     @DistributedJob(name = "invoices", catchUp = "${catch-up}")
     public void createInvoices() {
-      invoices.create(CurrentJob.scheduledTime().orElseGet(Instant::now));
+      invoices.create(dayOf(CurrentJob.scheduledTime().orElseThrow()));
     }
   }
 
@@ -112,8 +111,8 @@ class PostgresJobRecipeIT {
     jdbc.sql(
             """
             DROP TABLE IF EXISTS job_run, invoice;
-            CREATE TABLE job_run (job VARCHAR(200), scheduled TIMESTAMP WITH TIME ZONE, PRIMARY KEY (job, scheduled));
-            CREATE TABLE invoice (scheduled TEXT);
+            CREATE TABLE job_run (job VARCHAR(200), for_day DATE, PRIMARY KEY (job, for_day));
+            CREATE TABLE invoice (for_day DATE);
             """)
         .update();
   }
@@ -134,8 +133,12 @@ class PostgresJobRecipeIT {
     assertThat(commitsAroundARestore(new UnguardedInvoices())).isEqualTo(2);
   }
 
-  private void insertInvoices(Instant time) {
-    jdbc.sql("INSERT INTO invoice VALUES (?)").param(time.toString()).update();
+  private static LocalDate dayOf(Instant time) {
+    return LocalDate.ofInstant(time, ZoneOffset.UTC);
+  }
+
+  private void insertInvoices(LocalDate day) {
+    jdbc.sql("INSERT INTO invoice VALUES (?)").param(day).update();
   }
 
   private int commitsAroundARestore(Invoices invoices) {
@@ -146,8 +149,8 @@ class PostgresJobRecipeIT {
     runOnce("punctual", invoices, justBefore(scheduled), /* catchUp= */ "");
     redis.restart();
     runOnce("late", invoices, Clock.systemUTC(), /* catchUp= */ "20h");
-    return jdbc.sql("SELECT count(*) FROM invoice WHERE scheduled = ?")
-        .param(scheduled.toString())
+    return jdbc.sql("SELECT count(*) FROM invoice WHERE for_day = ?")
+        .param(dayOf(scheduled))
         .query(Integer.class)
         .single();
   }
