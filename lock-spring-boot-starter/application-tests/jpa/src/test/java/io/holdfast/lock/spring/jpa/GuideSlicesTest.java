@@ -21,7 +21,7 @@ import org.springframework.transaction.annotation.Transactional;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.RestController;
 
-/** Runs the test slices of docs/spring.md, with and without the annotation for locks. */
+/** Runs the test slices that docs/spring.md names, with and without the annotation for locks. */
 @Tag("ci")
 @ContextConfiguration(classes = GuideSlicesTest.Application.class)
 @Timeout(value = 5, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SAME_THREAD)

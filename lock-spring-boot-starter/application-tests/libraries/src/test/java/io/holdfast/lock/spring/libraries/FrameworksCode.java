@@ -87,7 +87,7 @@ final class FrameworksCode {
     }
 
     @Scheduled(fixedDelay = 1, timeUnit = TimeUnit.MINUTES)
-    @DistributedJob
+    @DistributedJob(name = "resubmit-events", maxHold = "10m")
     public void resubmitEvents() {
       publications.resubmitIncompletePublicationsOlderThan(Duration.ofMinutes(10));
     }

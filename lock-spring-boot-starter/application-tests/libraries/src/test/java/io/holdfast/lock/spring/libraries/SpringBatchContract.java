@@ -2,8 +2,14 @@ package io.holdfast.lock.spring.libraries;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
+import static org.awaitility.Awaitility.await;
 
+import io.holdfast.lock.Lease;
+import io.holdfast.lock.LeaseLostException;
+import io.holdfast.lock.LockException;
 import io.holdfast.lock.spring.DistributedLock;
+import io.holdfast.lock.spring.LockAssert;
 import io.holdfast.lock.spring.core.LockFixture;
 import io.holdfast.lock.spring.libraries.FrameworksCode.Accounts;
 import io.holdfast.lock.spring.libraries.FrameworksCode.Payment;
@@ -32,6 +38,7 @@ import org.springframework.batch.core.step.tasklet.Tasklet;
 import org.springframework.batch.infrastructure.item.Chunk;
 import org.springframework.batch.infrastructure.item.ExecutionContext;
 import org.springframework.batch.infrastructure.item.ItemReader;
+import org.springframework.batch.infrastructure.item.ItemWriter;
 import org.springframework.batch.infrastructure.item.database.Order;
 import org.springframework.batch.infrastructure.item.database.builder.JdbcPagingItemReaderBuilder;
 import org.springframework.batch.infrastructure.repeat.RepeatStatus;
@@ -158,6 +165,69 @@ abstract class SpringBatchContract extends LockFixture {
   }
 
   @Test
+  void busyLock_failsTheJob() {
+    addPayments(1);
+    try (Lease elsewhere = holdElsewhere("account:0")) {
+      application
+          .withPropertyValues("holdfast.lock.wait-time=0s")
+          .run(
+              context ->
+                  assertThat(execute(steps -> payments(steps, context).build()).getStatus())
+                      .isEqualTo(BatchStatus.FAILED));
+      elsewhere.ensureHeld();
+    }
+
+    assertThat(total()).isZero();
+  }
+
+  @Test
+  void busyLock_inAStepThatSkipsIt_dropsTheItem() {
+    addPayments(1);
+    try (Lease elsewhere = holdElsewhere("account:0")) {
+      application
+          .withPropertyValues("holdfast.lock.wait-time=0s")
+          .run(
+              context ->
+                  run(
+                      steps ->
+                          payments(steps, context)
+                              .faultTolerant()
+                              .skip(LockException.class)
+                              .build()));
+      elsewhere.ensureHeld();
+    }
+
+    assertThat(total()).isZero();
+  }
+
+  @Test
+  void lostLease_rollsTheChunkBackAndFailsTheJob() {
+    addPayments(1);
+    application
+        .withPropertyValues("holdfast.lock.fail-on-loss=true")
+        .withBean(JdbcTransactionManager.class, () -> transactions)
+        .run(
+            context -> {
+              ItemWriter<Payment> writer =
+                  chunk -> {
+                    context.getBean(PaymentWriter.class).write(chunk);
+                    forceRelease("account:0");
+                    await().pollInSameThread().until(() -> isLost("account:0"));
+                  };
+
+              JobExecution job = execute(steps -> payments(steps, context).writer(writer).build());
+
+              assertThat(job.getStatus()).isEqualTo(BatchStatus.FAILED);
+            });
+
+    assertThat(total()).isZero();
+  }
+
+  private static boolean isLost(String name) {
+    return catchThrowable(() -> LockAssert.assertHeld(name)) instanceof LeaseLostException;
+  }
+
+  @Test
   void lockedProcessor_ofAMultiThreadedStep_releasesBeforeTheWriter() {
     addPayments(1);
     List<Boolean> isFree = new ArrayList<>();
@@ -230,6 +300,12 @@ abstract class SpringBatchContract extends LockFixture {
   }
 
   private static void run(Function<StepBuilder, Step> step) {
+    JobExecution execution = execute(step);
+    assertThat(execution.getAllFailureExceptions()).isEmpty();
+    assertThat(execution.getStatus()).isEqualTo(BatchStatus.COMPLETED);
+  }
+
+  private static JobExecution execute(Function<StepBuilder, Step> step) {
     JobRepository jobs = new ResourcelessJobRepository();
     JobParameters none = new JobParameters();
     JobExecution execution =
@@ -242,7 +318,6 @@ abstract class SpringBatchContract extends LockFixture {
     } catch (Exception e) {
       throw new AssertionError(e);
     }
-    assertThat(execution.getAllFailureExceptions()).isEmpty();
-    assertThat(execution.getStatus()).isEqualTo(BatchStatus.COMPLETED);
+    return execution;
   }
 }
