@@ -115,17 +115,13 @@ record ClientSettings(
   }
 
   /**
-   * Reads the URI for each connection, because applications rotate a password by changing it. An
-   * immediate provider stays immediate, so that it needs no {@link FetchedCredentials}.
+   * Reads the URI for each connection, because applications rotate a password by changing it. A
+   * constant password needs no {@link FetchedCredentials}.
    */
   private static RedisCredentialsProvider currentCredentialsOf(RedisURI source) {
     RedisCredentialsProvider current = () -> source.getCredentialsProvider().resolveCredentials();
-    RedisCredentialsProvider.ImmediateRedisCredentialsProvider immediate =
-        () -> current.resolveCredentials().toFuture().join();
-    return source.getCredentialsProvider()
-            instanceof RedisCredentialsProvider.ImmediateRedisCredentialsProvider
-        ? immediate
-        : current;
+    FetchedCredentials.NonBlocking immediate = () -> current.resolveCredentials().toFuture().join();
+    return FetchedCredentials.areNeededBy(source) ? current : immediate;
   }
 
   private static Object read(Class<?> type, String name, Object owner)
