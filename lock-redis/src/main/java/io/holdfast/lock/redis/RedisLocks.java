@@ -153,9 +153,9 @@ public final class RedisLocks {
      * credentials, as providers of expiring tokens do, open connections authenticate again with
      * each new token.
      *
-     * <p>The provider may block, unless it is an {@code ImmediateRedisCredentialsProvider}. It is
-     * called again if it has not answered within half of the connect timeout. Only its first answer
-     * may take up to a minute, with Lettuce 7 or newer.
+     * <p>The provider and the methods of its credentials may block. The provider is called again if
+     * it has not answered within half of the connect timeout. Only its first answer may take up to
+     * a minute, with Lettuce 7 or newer.
      *
      * @param credentials the provider for all servers. With {@link #client(RedisClient)} it
      *     replaces the credentials of that client, for locks only
@@ -267,7 +267,9 @@ public final class RedisLocks {
      *
      * <p>With your own Lettuce client or Spring Data Redis, a host name lookup or a credentials
      * provider may take as long as that client's {@code timeout}. If a cluster's host name has
-     * several addresses, the start tries each once, which takes a second for a silent one.
+     * several addresses, the start tries each once, which takes a second for a silent one. Once a
+     * node of a cluster has replied, an attempt waits for TCP only for the request timeout or 1.5
+     * s, whichever is longer, and is then repeated.
      *
      * @param connectTimeout 10 ms to 10 min; default 10 s
      */

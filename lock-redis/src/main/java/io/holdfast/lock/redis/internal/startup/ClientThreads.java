@@ -80,8 +80,18 @@ final class ClientThreads {
   private static final int COMPUTATION_THREADS = 2;
   private static final int CREDENTIAL_THREADS = 64;
   private static final int MAX_QUEUED_CREDENTIAL_CALLS = 1_024;
-  private static final Duration RECONNECT_DELAY = Duration.ofMillis(100);
   private static final Duration SHUTDOWN_TIMEOUT = Duration.ofSeconds(2);
+
+  /**
+   * For the nodes of a cluster: short while calls still wait, and then as long as for one master.
+   */
+  private static final Delay RECONNECT_DELAY =
+      new Delay() {
+        @Override
+        public Duration createDelay(long attempt) {
+          return Duration.ofMillis(attempt <= 10 ? 100 : 400);
+        }
+      };
 
   /** The threads that copies share. Its monitor also guards the number of their users. */
   private static final Map<List<Object>, Pool> SHARED = new HashMap<>();
@@ -122,7 +132,7 @@ final class ClientThreads {
                     : new ClusterResolver(pool.resolvers, names, time))
             .eventLoopGroupProvider(pool.io)
             .eventExecutorGroup(pool.computation)
-            .reconnectDelay(Delay.constant(RECONNECT_DELAY))
+            .reconnectDelay(RECONNECT_DELAY)
             .timer(pool.timer)
             .nettyCustomizer(
                 customizer(

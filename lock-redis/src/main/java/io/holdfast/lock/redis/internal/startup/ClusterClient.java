@@ -2,32 +2,94 @@ package io.holdfast.lock.redis.internal.startup;
 
 import static io.holdfast.lock.redis.internal.failover.ClusterInbox.hasSlots;
 
+import io.holdfast.lock.engine.runtime.Stages;
+import io.holdfast.lock.redis.internal.connection.Failures;
 import io.holdfast.lock.redis.internal.connection.FetchedCredentials;
 import io.lettuce.core.ConnectionBuilder;
 import io.lettuce.core.ConnectionEvents;
+import io.lettuce.core.RedisChannelHandler;
+import io.lettuce.core.RedisConnectionStateListener;
 import io.lettuce.core.RedisURI;
 import io.lettuce.core.cluster.RedisClusterClient;
 import io.lettuce.core.cluster.models.partitions.Partitions;
 import io.lettuce.core.resource.ClientResources;
+import io.netty.channel.ChannelOption;
 import java.net.SocketAddress;
+import java.time.Duration;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 
-/**
- * A cluster client that never takes its topology from a node that was removed and reset.
- *
- * <p>Such a node reports a cluster of itself alone. Lettuce prefers the report with the most known
- * nodes, and decides a tie at random. So if one node remains, it may never find that node again.
- */
+/** A cluster client whose topology refresh and attempts to connect suit locks. */
 final class ClusterClient extends RedisClusterClient {
 
-  ClusterClient(ClientResources resources, List<RedisURI> uris) {
+  /** Long enough for the first retransmission of TCP, which comes after a second. */
+  private static final Duration TCP_TIMEOUT = Duration.ofMillis(1_500);
+
+  private static final Duration PAUSE_AFTER_REFUSAL = Duration.ofSeconds(30);
+
+  private final Duration requestTimeout;
+  private volatile boolean hasConnected;
+  private volatile long refreshPausedUntil = System.nanoTime();
+
+  ClusterClient(ClientResources resources, List<RedisURI> uris, Duration requestTimeout) {
     super(resources, uris);
+    this.requestTimeout = requestTimeout;
+    addListener(
+        new RedisConnectionStateListener() {
+          @Override
+          public void onRedisConnected(RedisChannelHandler<?, ?> any, SocketAddress node) {
+            hasConnected = true;
+            refreshPausedUntil = System.nanoTime();
+          }
+        });
   }
 
+  /**
+   * Pauses while all nodes refuse this client, as they do after a change of the password. Failed
+   * reconnects would cause a refresh each second, which logs a stack trace for each node.
+   */
+  @Override
+  public CompletionStage<Void> refreshPartitionsAsync() {
+    if (System.nanoTime() - refreshPausedUntil < 0) {
+      return CompletableFuture.completedStage(null);
+    }
+    return super.refreshPartitionsAsync()
+        .whenComplete(
+            (refreshed, failure) -> {
+              if (failure != null && isRefusal(Stages.unwrap(failure))) {
+                refreshPausedUntil = System.nanoTime() + PAUSE_AFTER_REFUSAL.toNanos();
+              }
+            });
+  }
+
+  /** The failure of a refresh has suppressed those of the nodes. */
+  private static boolean isRefusal(Throwable failure) {
+    return Stream.of(failure.getSuppressed()).anyMatch(one -> !Failures.at("", one).isRetryable());
+  }
+
+  /** Lettuce connects with the TLS setting of the first URI, but may omit it in those of nodes. */
+  @Override
+  protected CompletableFuture<Partitions> loadPartitionsAsync() {
+    return super.loadPartitionsAsync()
+        .thenApply(
+            nodes -> {
+              nodes.forEach(node -> node.getUri().setSsl(getFirstUri().isSsl()));
+              return nodes;
+            });
+  }
+
+  /**
+   * Never takes the topology from a node that was removed and reset. Such a node reports a cluster
+   * of itself alone. Lettuce prefers the report with the most known nodes, and decides a tie at
+   * random. So if one node remains, it may never find that node again.
+   */
   @Override
   protected Partitions determinePartitions(
       @Nullable Partitions current, Map<RedisURI, Partitions> reports) {
@@ -51,5 +113,14 @@ final class ClusterClient extends RedisClusterClient {
       RedisURI uri) {
     super.connectionBuilder(address, builder, events, uri);
     FetchedCredentials.attach(builder, uri);
+    if (hasConnected) {
+      // Lettuce makes one attempt at a time, and the retransmissions of TCP get ever rarer. A
+      // shorter attempt notices sooner that packets arrive again.
+      Duration given = getOptions().getSocketOptions().getConnectTimeout();
+      Duration needed = Collections.max(List.of(TCP_TIMEOUT, requestTimeout));
+      if (given.compareTo(needed) > 0) {
+        builder.bootstrap().option(ChannelOption.CONNECT_TIMEOUT_MILLIS, (int) needed.toMillis());
+      }
+    }
   }
 }

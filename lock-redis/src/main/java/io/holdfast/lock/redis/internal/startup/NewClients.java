@@ -54,7 +54,10 @@ record NewClients(ConnectionOptions options, @Nullable ClientResources network, 
     FetchedCredentials.install(uris);
     ClientThreads threads = ClientThreads.start(IO_THREADS, options, network, names);
     RedisClusterClient client =
-        new ClusterClient(threads.resources(), uris.stream().map(this::withTimeout).toList());
+        new ClusterClient(
+            threads.resources(),
+            uris.stream().map(this::withTimeout).toList(),
+            options.requestTimeout());
     client.setOptions(options.cluster(uris));
     return new Provided<>(client, () -> threads.end(client));
   }

@@ -7,6 +7,7 @@ import io.lettuce.core.cluster.models.partitions.ClusterPartitionParser;
 import io.lettuce.core.cluster.models.partitions.Partitions;
 import io.lettuce.core.cluster.models.partitions.RedisClusterNode;
 import io.lettuce.core.resource.ClientResources;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
@@ -20,7 +21,8 @@ class ClusterClientTest {
   private static final String LEFT = "left 127.0.0.1:2@12 master - 0 0 2 connected 0-16383\n";
 
   private final ClientResources resources = ClientResources.create();
-  private final ClusterClient client = new ClusterClient(resources, List.of(REMOVED_URI));
+  private final ClusterClient client =
+      new ClusterClient(resources, List.of(REMOVED_URI), Duration.ofSeconds(1));
   private final Partitions current = nodes(REMOVED + LEFT);
 
   private static Partitions nodes(String reply) {
