@@ -1,30 +1,38 @@
 package io.holdfast.lock.redis.internal.connection;
 
+import static java.util.stream.Collectors.toSet;
+
+import io.holdfast.lock.engine.runtime.Stages;
 import io.holdfast.lock.redis.internal.script.ClockStepDetector;
 import io.holdfast.lock.redis.internal.script.ClusterSlots;
 import io.holdfast.lock.spi.BackendException;
 import io.lettuce.core.RedisChannelHandler;
+import io.lettuce.core.RedisConnectionException;
 import io.lettuce.core.RedisURI;
+import io.lettuce.core.ScriptOutputType;
 import io.lettuce.core.api.StatefulRedisConnection;
 import io.lettuce.core.api.push.PushMessage;
+import io.lettuce.core.cluster.RedisClusterClient;
 import io.lettuce.core.cluster.api.StatefulRedisClusterConnection;
 import io.lettuce.core.cluster.models.partitions.RedisClusterNode;
-import io.netty.channel.Channel;
-import java.net.InetSocketAddress;
+import io.lettuce.core.codec.StringCodec;
+import io.lettuce.core.resource.ClientResources;
+import io.lettuce.core.resource.SocketAddressResolver;
 import java.net.SocketAddress;
-import java.util.ArrayList;
-import java.util.Collections;
+import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.WeakHashMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A connection to a cluster, behind which Lettuce has one to each master. They change with the
@@ -32,19 +40,23 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ClusterConnection extends CommandConnection {
 
+  private static final Logger LOG = LoggerFactory.getLogger(ClusterConnection.class);
+  private static final Duration FIRST_TRIAL_DELAY = Duration.ofMillis(250);
+  private static final Duration TRIAL_INTERVAL = Duration.ofSeconds(1);
+
   private final StatefulRedisClusterConnection<String, String> connection;
   private final ClockStepDetector clockWithoutMaster;
   private final Map<String, ClockStepDetector> clocksByNodeId = new ConcurrentHashMap<>();
 
-  /**
-   * The connections that send the commands of this object. The client has others, for its topology
-   * refresh and for the caller's own commands; losing those does not matter here.
-   */
-  private final Set<Object> commandConnections =
-      Collections.synchronizedSet(Collections.newSetFromMap(new WeakHashMap<>()));
+  private final ServerState stateWithoutMaster;
+  private final Map<RedisURI, ServerState> nodes = new ConcurrentHashMap<>();
 
-  /** The addresses of the servers, by connection. */
-  private final Map<Object, String> addresses = Collections.synchronizedMap(new WeakHashMap<>());
+  /**
+   * The nodes of the connections that send the commands of this object. The client has others, for
+   * its topology refresh and for the caller's own commands; losing those does not matter here.
+   */
+  private final Map<RedisChannelHandler<?, ?>, ServerState> commandConnections =
+      new ConcurrentHashMap<>();
 
   private ClusterConnection(
       StatefulRedisClusterConnection<String, String> connection,
@@ -53,6 +65,7 @@ public final class ClusterConnection extends CommandConnection {
     super(endpoint, failures, connection, connection.async());
     this.connection = connection;
     this.clockWithoutMaster = new ClockStepDetector(endpoint.address());
+    this.stateWithoutMaster = newServer(endpoint.address());
   }
 
   /** Takes over an open connection, which {@link #close()} closes. */
@@ -83,13 +96,12 @@ public final class ClusterConnection extends CommandConnection {
 
   @Override
   public List<CompletableFuture<StatefulRedisConnection<String, String>>> masters() {
-    List<CompletableFuture<StatefulRedisConnection<String, String>>> masters = new ArrayList<>();
-    for (RedisClusterNode node : connection.getPartitions()) {
-      if (node.getRole().isUpstream() && !node.getSlots().isEmpty()) {
-        masters.add(connectionTo(node));
-      }
-    }
-    return masters;
+    return masterNodes().map(this::connectionTo).toList();
+  }
+
+  private Stream<RedisClusterNode> masterNodes() {
+    return connection.getPartitions().stream()
+        .filter(node -> node.getRole().isUpstream() && !node.getSlots().isEmpty());
   }
 
   /** Includes one of the slots that have no master. */
@@ -114,7 +126,14 @@ public final class ClusterConnection extends CommandConnection {
 
   private CompletableFuture<StatefulRedisConnection<String, String>> connectionTo(
       RedisClusterNode node) {
-    return connectionTo(connection, node);
+    BackendException refusal = stateOf(node).refusal();
+    return refusal == null
+        ? connectionTo(connection, node)
+        : CompletableFuture.failedFuture(refusal);
+  }
+
+  private ServerState stateOf(RedisClusterNode node) {
+    return nodes.computeIfAbsent(node.getUri(), uri -> newServer(RedisAddress.describe(uri)));
   }
 
   /**
@@ -133,9 +152,9 @@ public final class ClusterConnection extends CommandConnection {
   }
 
   @Override
-  String serverOf(String[] keys) {
+  ServerState serverOf(String[] keys) {
     RedisClusterNode master = keys.length == 0 ? null : masterOf(ClusterSlots.of(keys[0]));
-    return master == null ? address() : RedisAddress.describe(master.getUri());
+    return master == null ? stateWithoutMaster : stateOf(master);
   }
 
   @Override
@@ -160,40 +179,128 @@ public final class ClusterConnection extends CommandConnection {
    * some writes, so any key may have changed.
    */
   public void topologyChanged() {
+    nodes
+        .keySet()
+        .retainAll(
+            connection.getPartitions().stream().map(RedisClusterNode::getUri).collect(toSet()));
+    commandConnections.keySet().removeIf(RedisChannelHandler::isClosed);
     useMasters();
     allChanged();
   }
 
   @Override
-  void use(StatefulRedisConnection<String, String> master) {
-    if (commandConnections.add(master)) {
-      KeepAlive.start(master, () -> reconnect(master));
+  void useMasters() {
+    for (RedisClusterNode node : masterNodes().toList()) {
+      CompletionStage<StatefulRedisConnection<String, String>> opened =
+          connectionTo(connection, node);
+      opened.thenAccept(master -> use(master, stateOf(node)));
     }
-    super.use(master);
   }
 
-  /** Resets the socket of a connection, which Lettuce then opens again. */
-  private void reconnect(StatefulRedisConnection<String, String> master) {
-    var unused =
-        Sockets.abandon(master, addresses.getOrDefault(master, address())).map(Channel::close);
+  private void use(StatefulRedisConnection<String, String> master, ServerState node) {
+    RedisChannelHandler<?, ?> handler = (RedisChannelHandler<?, ?>) master;
+    ServerState before = commandConnections.put(handler, node);
+    if (before != node) {
+      node.connected(handler);
+    }
+    if (before == null) {
+      KeepAlive.start(master, () -> Sockets.reset(master, node.address()));
+    }
+    if (master.isOpen()) { // Otherwise Lettuce would keep the requests.
+      use(master);
+    }
   }
 
   @Override
   public void onRedisConnected(RedisChannelHandler<?, ?> connected, SocketAddress where) {
-    if (where instanceof InetSocketAddress server) {
-      String host = server.getHostString();
-      RedisClusterNode known = connection.getPartitions().getPartition(host, server.getPort());
-      addresses.put(
-          connected,
-          known == null ? host + ":" + server.getPort() : RedisAddress.describe(known.getUri()));
+    ServerState node = commandConnections.get(connected);
+    if (node != null) {
+      node.connected(connected);
     }
     super.onRedisConnected(connected, where);
   }
 
+  /** Lettuce also calls this after each attempt to reconnect whose handshake has failed. */
   @Override
   public void onRedisDisconnected(RedisChannelHandler<?, ?> lost) {
-    if (commandConnections.contains(lost)) {
-      connectionLost(addresses.getOrDefault(lost, address()));
+    ServerState node = commandConnections.get(lost);
+    if (node != null && node.lost()) {
+      connectionLost(
+          node.address(),
+          reply -> reply instanceof ScriptCommand<?> command && command.mayHaveReached(node));
     }
+  }
+
+  /** Records why Lettuce could not connect to a node again. May look up host names. */
+  public void reconnectFailed(SocketAddress address, Throwable cause) {
+    SocketAddressResolver resolver = endpoint().client().getResources().socketAddressResolver();
+    nodes.forEach(
+        (uri, node) -> {
+          if (node.isReconnecting() && resolver.resolve(uri).equals(address)) {
+            attemptFailed(node, cause);
+          }
+        });
+  }
+
+  @Override
+  Throwable onFailure(ServerState node, Throwable failure) {
+    if (Stages.unwrap(failure) instanceof RedisConnectionException) {
+      attemptFailed(node, failure);
+    }
+    return super.onFailure(node, failure);
+  }
+
+  private static void attemptFailed(ServerState node, Throwable cause) {
+    BackendException failure = Failures.at(node.address(), cause);
+    if (node.attemptFailed(failure) && !failure.isRetryable()) { // Such as a password.
+      LOG.warn("Cannot connect until this is corrected: {}", failure.getMessage());
+    }
+  }
+
+  // ---- a silent node
+
+  /**
+   * Replaces a silent connection as soon as its node replies on a new connection, as {@code Master}
+   * does. TCP alone would notice the end of a packet loss only after about as long again. A node
+   * that is merely slow replies on the old connection first, which then stays in use.
+   */
+  @Override
+  void onSilence(ServerState node, ServerState.Silence silence) {
+    later(FIRST_TRIAL_DELAY, () -> tryNewConnection(node, silence));
+  }
+
+  private void tryNewConnection(ServerState node, ServerState.Silence silence) {
+    RedisClusterNode master =
+        masterNodes().filter(one -> stateOf(one) == node).findAny().orElse(null);
+    if (master == null || !node.isSilent(silence)) {
+      return;
+    }
+    later(TRIAL_INTERVAL, () -> tryNewConnection(node, silence)); // Attempts overlap.
+    CompletionStage<StatefulRedisClusterConnection<String, String>> opening =
+        ((RedisClusterClient) endpoint().client()).connectAsync(StringCodec.UTF8);
+    opening.thenCompose(
+        trial ->
+            connectionTo(trial, master)
+                // A script, because a node whose writes are paused still replies to PING.
+                .thenCompose(fresh -> fresh.async().eval("return 1", ScriptOutputType.INTEGER))
+                .thenCompose(reply -> connectionTo(connection, master))
+                .thenAccept(
+                    old -> {
+                      if (node.isSilent(silence)) {
+                        Sockets.reset(old, node.address());
+                      }
+                    })
+                .whenComplete((replaced, failure) -> Closing.start(trial)));
+  }
+
+  /** Not on the timer's thread, because Lettuce may look up host names. */
+  private void later(Duration delay, Runnable task) {
+    ClientResources resources = endpoint().client().getResources();
+    RunningTimer.realTime(resources.timer())
+        .schedule(
+            delay,
+            () ->
+                CompletableFuture.completedStage(task)
+                    .thenAcceptAsync(Runnable::run, resources.eventExecutorGroup()));
   }
 }

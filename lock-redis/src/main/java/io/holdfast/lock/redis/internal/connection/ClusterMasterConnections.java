@@ -63,7 +63,14 @@ public final class ClusterMasterConnections implements MasterConnections {
     if (known != null) {
       known.close();
     }
-    return ServerConnection.over(connection, endpoint.withAddress(address), FailureListener.NONE);
+    return ServerConnection.over(
+        connection,
+        endpoint.withAddress(address),
+        (reason, cause) -> {
+          if (reason == FailureListener.Reason.UNRESPONSIVE) {
+            Sockets.reset(connection, address);
+          }
+        });
   }
 
   @Override

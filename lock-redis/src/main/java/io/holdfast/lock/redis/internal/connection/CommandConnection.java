@@ -1,5 +1,6 @@
 package io.holdfast.lock.redis.internal.connection;
 
+import io.holdfast.lock.engine.runtime.RunningTime;
 import io.holdfast.lock.engine.runtime.Stages;
 import io.holdfast.lock.redis.RedisScript;
 import io.holdfast.lock.redis.internal.connection.FailureListener.Reason;
@@ -24,6 +25,7 @@ import io.lettuce.core.protocol.CommandWrapper;
 import java.net.SocketAddress;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
@@ -31,6 +33,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -48,7 +51,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>By default Lettuce also keeps new commands while it is disconnected, and waits a minute for a
  * reply. Lock requests fail without a connection instead; in a cluster they may wait within the
- * request timeout.
+ * request timeout. {@link ServerState} has the rules.
  */
 abstract class CommandConnection implements ScriptExecutor, RedisConnectionStateListener {
 
@@ -57,6 +60,7 @@ abstract class CommandConnection implements ScriptExecutor, RedisConnectionState
   private final Endpoint endpoint;
   private final StatefulConnection<String, String> connection;
   private final RedisClusterAsyncCommands<String, String> commands;
+  private final RunningTime time;
   private final PendingReplies replies;
   private final FailureListener failures;
   private final RefusalLog refusals;
@@ -76,10 +80,11 @@ abstract class CommandConnection implements ScriptExecutor, RedisConnectionState
     this.failures = failures;
     this.refusals = new RefusalLog(endpoint.address(), System::nanoTime);
     this.ioThreads = IoThreads.of(endpoint.client());
+    this.time = RunningTimer.runningTime(endpoint.client().getResources().timer());
     this.replies =
         new PendingReplies(
             endpoint.address(),
-            RunningTimer.runningTime(endpoint.client().getResources().timer()),
+            time,
             endpoint.requestTimeout(),
             this::timedOut,
             // A master of a cluster to which Lettuce could not connect may have been replaced.
@@ -94,8 +99,11 @@ abstract class CommandConnection implements ScriptExecutor, RedisConnectionState
   /** Returns the connection that sends commands for this key. */
   abstract CompletionStage<StatefulRedisConnection<String, String>> masterOf(String key);
 
-  /** Returns the address of the server that replies to a script with these keys, for messages. */
-  abstract String serverOf(String[] keys);
+  /** Returns the server that replies to a script with these keys. */
+  abstract ServerState serverOf(String[] keys);
+
+  /** Called with the first timeout of a script since the server's last reply. */
+  void onSilence(ServerState server, ServerState.Silence silence) {}
 
   /** Passes the push messages of all connections on. */
   abstract void addPushListener(Consumer<PushMessage> listener);
@@ -152,7 +160,17 @@ abstract class CommandConnection implements ScriptExecutor, RedisConnectionState
     return masters().stream().<KeyScanner>map(one -> new MasterKeyScanner(this, one)).toList();
   }
 
+  /** Returns the state of a server to which nothing has been sent yet. */
+  ServerState newServer(String address) {
+    return new ServerState(address, time::runningNanos, endpoint.requestTimeout());
+  }
+
   private <T> CompletionStage<T> send(ScriptCommand<T> command) {
+    BackendException refusal = command.target().refusal();
+    if (refusal != null) {
+      failures.onFailure(command.server(), Reason.UNRESPONSIVE, refusal);
+      return CompletableFuture.failedStage(refusal);
+    }
     try {
       replies.add(command);
       connection.dispatch(command);
@@ -172,6 +190,7 @@ abstract class CommandConnection implements ScriptExecutor, RedisConnectionState
   /** Handles the reply to a script, which may have timed out before. */
   <T> void onReply(ScriptCommand<T> command) {
     replies.replied();
+    command.target().replied();
 
     String error = command.getOutput().getError();
     if (error == null) {
@@ -184,6 +203,18 @@ abstract class CommandConnection implements ScriptExecutor, RedisConnectionState
     } else {
       refused(command, new RedisCommandExecutionException(error));
     }
+  }
+
+  /** Handles the failure of a script, and returns the failure for its caller. */
+  Throwable onFailure(ServerState server, Throwable failure) {
+    if (!(failure instanceof TimeoutException)) {
+      return failure;
+    }
+    ServerState.Silence begun = server.timedOut();
+    if (begun != null) {
+      onSilence(server, begun);
+    }
+    return Objects.requireNonNullElse(server.outage(), failure);
   }
 
   private void refused(ScriptCommand<?> command, RedisCommandExecutionException refusal) {
@@ -359,10 +390,10 @@ abstract class CommandConnection implements ScriptExecutor, RedisConnectionState
     }
   }
 
-  /** Handles the loss of a connection that sends commands. */
-  void connectionLost(String server) {
+  /** Handles the loss of a connection that sends commands, and fails the replies that it owed. */
+  void connectionLost(String server, Predicate<PendingReplies.PendingReply<?>> isAffected) {
     disconnects.incrementAndGet();
-    replies.connectionLost(server);
+    replies.connectionLost(server, isAffected);
     failures.onFailure(server, Reason.LOST, Failures.connectionLost(server));
   }
 
@@ -376,7 +407,7 @@ abstract class CommandConnection implements ScriptExecutor, RedisConnectionState
   public CompletionStage<Void> closeAsync() {
     connection.removeListener(this);
     endpoint.client().removeListener(this); // The client may be the caller's and live on.
-    replies.connectionLost(address());
+    replies.connectionLost(address(), any -> true);
 
     return Closing.start(connection);
   }

@@ -13,6 +13,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /**
  * The replies that a connection is waiting for. Each completes, or fails when the connection is
@@ -124,11 +125,13 @@ final class PendingReplies {
     return lastReplyAt - nanoTime > 0;
   }
 
-  /** Fails all pending replies, because the connection to a server was lost. */
-  void connectionLost(String server) {
+  /** Fails the pending replies that the lost connection may have carried. */
+  void connectionLost(String server, Predicate<PendingReply<?>> isAffected) {
     for (PendingReply<?> reply : pending) {
-      reply.completeExceptionally(
-          Failures.at(server, new RedisException("the connection was lost before the reply")));
+      if (isAffected.test(reply)) {
+        reply.completeExceptionally(
+            Failures.at(server, new RedisException("the connection was lost before the reply")));
+      }
     }
   }
 

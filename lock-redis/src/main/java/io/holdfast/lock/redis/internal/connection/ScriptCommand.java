@@ -32,11 +32,15 @@ class ScriptCommand<T> extends PendingReplies.PendingReply<T>
   private static final int BEFORE_KEYS = 3;
 
   private final CommandConnection connection;
+  private final ServerState target;
   private final RedisScript script;
   private final String[] keys;
   private final String[] values;
   private CommandOutput<String, String, T> output;
   private boolean sendsSource;
+
+  /** How often Lettuce has written this command, not counting the repetition with the source. */
+  private volatile int writes;
 
   ScriptCommand(
       CommandConnection connection,
@@ -46,6 +50,7 @@ class ScriptCommand<T> extends PendingReplies.PendingReply<T>
       String... values) {
     super(connection.replies());
     this.connection = connection;
+    this.target = connection.serverOf(keys);
     this.output = output;
     this.script = script;
     this.keys = keys;
@@ -58,7 +63,19 @@ class ScriptCommand<T> extends PendingReplies.PendingReply<T>
 
   @Override
   String server() {
-    return connection.serverOf(keys);
+    return target.address();
+  }
+
+  /** Returns the server that had the keys when this command was created. */
+  ServerState target() {
+    return target;
+  }
+
+  /** Returns whether this command may be in flight on the connection to that server. */
+  boolean mayHaveReached(ServerState server) {
+    int count = writes;
+    boolean isRedirected = count > 1;
+    return count > 0 && (isRedirected || server == target || server == connection.serverOf(keys));
   }
 
   /**
@@ -70,6 +87,7 @@ class ScriptCommand<T> extends PendingReplies.PendingReply<T>
       return false;
     }
     sendsSource = true;
+    writes = 0;
     output.setError((String) null);
     return true;
   }
@@ -104,6 +122,7 @@ class ScriptCommand<T> extends PendingReplies.PendingReply<T>
       begin(out, "EVAL", "return {}", 0, 0);
       return;
     }
+    writes = writes + 1;
     write(out, sendsSource ? "EVAL" : "EVALSHA", sendsSource ? script.text() : script.digest());
   }
 
@@ -160,6 +179,11 @@ class ScriptCommand<T> extends PendingReplies.PendingReply<T>
   @Override
   public void complete() {
     connection.onReply(this);
+  }
+
+  @Override
+  public boolean completeExceptionally(Throwable failure) {
+    return super.completeExceptionally(isDone() ? failure : connection.onFailure(target, failure));
   }
 
   @Override

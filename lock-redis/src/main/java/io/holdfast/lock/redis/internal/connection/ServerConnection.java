@@ -20,6 +20,7 @@ public final class ServerConnection extends CommandConnection {
 
   private final StatefulRedisConnection<String, String> connection;
   private final ClockStepDetector clock;
+  private final ServerState state;
 
   private ServerConnection(
       StatefulRedisConnection<String, String> connection,
@@ -27,6 +28,7 @@ public final class ServerConnection extends CommandConnection {
       FailureListener failures) {
     super(endpoint, failures, connection, connection.async());
     this.connection = connection;
+    this.state = newServer(endpoint.address());
     this.clock = new ClockStepDetector(endpoint.address());
   }
 
@@ -93,8 +95,8 @@ public final class ServerConnection extends CommandConnection {
   }
 
   @Override
-  String serverOf(String[] keys) {
-    return address();
+  ServerState serverOf(String[] keys) {
+    return state;
   }
 
   @Override
@@ -112,6 +114,7 @@ public final class ServerConnection extends CommandConnection {
 
   @Override
   public void onRedisDisconnected(RedisChannelHandler<?, ?> lost) {
-    connectionLost(address());
+    state.replied(); // Lettuce has dropped the requests that timed out.
+    connectionLost(address(), any -> true);
   }
 }

@@ -9,6 +9,7 @@
  * <ul>
  *   <li>{@code ScriptCommand} is the EVALSHA that Lettuce sends, and the future of its reply.
  *       {@code PendingReplies} fails it after the request timeout, or when the connection is lost.
+ *   <li>{@code ServerState} refuses requests that Lettuce would keep for the length of an outage.
  *   <li>{@code ClientTracking} reports changed keys, and {@code KeepAlive} a silent connection.
  *   <li>{@code Sockets} resets a connection that is replaced, so that no request arrives later.
  *   <li>{@code FetchedCredentials} calls the credentials provider before the handshake.

@@ -141,10 +141,7 @@ public final class ClusterInbox implements Inbox, Reconnector.Owner<ClusterInbox
   }
 
   private CompletionStage<Void> leaveIfRemoved(Subscriber subscriber) {
-    return subscriber
-        .connection
-        .async()
-        .clusterNodes()
+    return TopologyRefresher.nodesReportedOn(subscriber.connection)
         // Not on the I/O thread, because Lettuce may look up host names for a refresh.
         .thenComposeAsync(
             nodes ->

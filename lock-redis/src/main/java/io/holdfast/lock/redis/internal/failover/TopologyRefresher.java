@@ -3,10 +3,11 @@ package io.holdfast.lock.redis.internal.failover;
 import io.holdfast.lock.redis.internal.connection.ClusterConnection;
 import io.holdfast.lock.redis.internal.connection.FailureListener;
 import io.holdfast.lock.redis.internal.connection.FailureListener.Reason;
+import io.holdfast.lock.redis.internal.connection.Failures;
 import io.holdfast.lock.redis.internal.connection.NettyTimeSource;
-import io.holdfast.lock.redis.internal.connection.RedisAddress;
 import io.holdfast.lock.spi.BackendException;
 import io.lettuce.core.RedisURI;
+import io.lettuce.core.api.StatefulRedisConnection;
 import io.lettuce.core.cluster.RedisClusterClient;
 import io.lettuce.core.cluster.StatefulRedisClusterConnectionImpl;
 import io.lettuce.core.cluster.api.StatefulRedisClusterConnection;
@@ -14,7 +15,10 @@ import io.lettuce.core.cluster.event.ClusterTopologyChangedEvent;
 import io.lettuce.core.cluster.models.partitions.ClusterPartitionParser;
 import io.lettuce.core.cluster.models.partitions.Partitions;
 import io.lettuce.core.cluster.models.partitions.RedisClusterNode;
+import io.lettuce.core.event.Event;
+import io.lettuce.core.event.connection.ReconnectFailedEvent;
 import io.lettuce.core.resource.ClientResources;
+import java.net.SocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,6 +29,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -79,6 +84,7 @@ public final class TopologyRefresher implements FailureListener {
   private final AtomicBoolean refreshing = new AtomicBoolean();
   private final Disposable changes;
   private volatile Runnable onChanged = () -> {};
+  private volatile BiConsumer<SocketAddress, Throwable> onReconnectFailed = (address, cause) -> {};
   private volatile long lastFailureAt;
 
   public TopologyRefresher(
@@ -87,16 +93,22 @@ public final class TopologyRefresher implements FailureListener {
     this.client = client;
     this.connection = (StatefulRedisClusterConnectionImpl<String, String>) connection;
     this.time = new NettyTimeSource(resources.timer());
-    this.changes =
-        resources
-            .eventBus()
-            .get()
-            .ofType(ClusterTopologyChangedEvent.class)
-            .subscribe(
-                event -> time.schedule(UPDATE_DELAY, () -> onChanged.run()),
-                null,
-                null,
-                LOG_QUIETLY);
+    this.changes = resources.eventBus().get().subscribe(this::onEvent, null, null, LOG_QUIETLY);
+  }
+
+  private void onEvent(Event event) {
+    if (event instanceof ClusterTopologyChangedEvent) {
+      time.schedule(UPDATE_DELAY, () -> onChanged.run());
+    } else if (event instanceof ReconnectFailedEvent failed) {
+      // In a stage, because an exception would end the subscription.
+      CompletableFuture.completedStage(failed.getCause())
+          .thenAccept(cause -> onReconnectFailed.accept(failed.remoteAddress(), cause));
+    }
+  }
+
+  /** Sets the action that gets the address and the cause when Lettuce has failed to reconnect. */
+  public void onReconnectFailed(BiConsumer<SocketAddress, Throwable> onReconnectFailed) {
+    this.onReconnectFailed = onReconnectFailed;
   }
 
   /** Sets the action that runs when the masters or their slots may have changed; must not block. */
@@ -120,9 +132,12 @@ public final class TopologyRefresher implements FailureListener {
   @Override
   public void onFailure(String server, Reason reason, BackendException cause) {
     onFailure(reason, cause);
-    if (lostServers.put(server, time.nanoTime()) == null) {
+    long now = time.nanoTime();
+    if (lostServers.replace(server, now) == null
+        && masterAt(server).isPresent()
+        && lostServers.put(server, now) == null) {
       LOG.warn("Looking for the present masters of the cluster: {}", cause.getMessage());
-      awaitReturn(server, masterAt(server).isPresent());
+      awaitReturn(server);
     }
   }
 
@@ -130,7 +145,7 @@ public final class TopologyRefresher implements FailureListener {
    * Logs the end of a master's outage. That no request has failed for a while does not prove it,
    * because the client may have sent none. So the master then has to reply to one.
    */
-  private void awaitReturn(String server, boolean wasMaster) {
+  private void awaitReturn(String server) {
     long now = time.nanoTime();
     Duration left = SEARCH_TIMEOUT.minusNanos(now - lostServers.getOrDefault(server, now));
     Optional<RedisClusterNode> master = masterAt(server);
@@ -138,7 +153,7 @@ public final class TopologyRefresher implements FailureListener {
       return;
     }
     if (!left.isNegative()) {
-      time.schedule(left, () -> awaitReturn(server, wasMaster));
+      time.schedule(left, () -> awaitReturn(server));
     } else if (master.isPresent()) {
       nodesReportedBy(master.get())
           .whenComplete(
@@ -147,20 +162,19 @@ public final class TopologyRefresher implements FailureListener {
                   lostServers.remove(server);
                   LOG.info("{} replies again", server);
                 } else {
-                  time.schedule(SEARCH_TIMEOUT, () -> awaitReturn(server, wasMaster));
+                  time.schedule(SEARCH_TIMEOUT, () -> awaitReturn(server));
                 }
               });
     } else {
       lostServers.remove(server);
-      if (wasMaster) {
-        LOG.info("{} is no longer a master of the cluster", server);
-      }
+      LOG.info("{} is no longer a master of the cluster", server);
     }
   }
 
   private Optional<RedisClusterNode> masterAt(String server) {
     return connection.getPartitions().stream()
-        .filter(node -> RedisAddress.describe(node.getUri()).equals(server))
+        .filter(
+            node -> server.endsWith("//" + node.getUri().getHost() + ":" + node.getUri().getPort()))
         .filter(node -> !node.getSlots().isEmpty())
         .findAny();
   }
@@ -205,7 +219,14 @@ public final class TopologyRefresher implements FailureListener {
 
   private CompletionStage<String> nodesReportedBy(RedisClusterNode node) {
     return ClusterConnection.connectionTo(connection, node)
-        .thenCompose(there -> there.async().clusterNodes());
+        .thenCompose(TopologyRefresher::nodesReportedOn);
+  }
+
+  /** Fails without a connection, because Lettuce would keep the request until it has one. */
+  static CompletionStage<String> nodesReportedOn(StatefulRedisConnection<String, String> node) {
+    return node.isOpen()
+        ? node.async().clusterNodes()
+        : CompletableFuture.failedStage(Failures.connectionLost("the node"));
   }
 
   private void update(String nodes) {

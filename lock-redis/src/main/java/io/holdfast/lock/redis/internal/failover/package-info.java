@@ -90,6 +90,10 @@
  * all keys. {@code ClusterInbox} subscribes at any node, because nodes forward messages to each
  * other, and replaces a connection that is silent or whose node has left. {@code ClusterResolver}
  * in {@code address} gives Lettuce a working address of each host name.
+ *
+ * <p>Each master of a cluster still follows the rules above as far as Lettuce allows. {@code
+ * ClusterConnection} resets a silent connection when its node replies on a new one, and {@code
+ * ServerState} refuses the requests for a node that has been lost for a request timeout.
  */
 @NullMarked
 package io.holdfast.lock.redis.internal.failover;

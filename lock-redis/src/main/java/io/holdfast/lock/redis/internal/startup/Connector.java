@@ -342,6 +342,7 @@ final class Connector {
     TopologyRefresher topology = new TopologyRefresher(client, connection);
     ClusterConnection cluster = ClusterConnection.over(connection, endpoint, topology);
     topology.onChanged(cluster::topologyChanged);
+    topology.onReconnectFailed(cluster::reconnectFailed);
     try {
       return new Connections(
           cluster,

@@ -1,5 +1,6 @@
 package io.holdfast.lock.redis.internal.failover;
 
+import static io.holdfast.lock.redis.testing.ReplicatedServers.inTime;
 import static java.util.concurrent.TimeUnit.MINUTES;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
@@ -81,6 +82,32 @@ class TopologyRefresherIT {
       awaitOutage(log, returning, "replies again");
       awaitOutage(log, replaced, "is no longer a master");
     }
+  }
+
+  @Test
+  void formerMaster_thatStopsAfterAFailover_causesNoWarning() throws Exception {
+    try (ClusterTopology nodes = Topology.cluster(3, 1, Duration.ofHours(1));
+        LockClient locks = RedisLocks.builder().cluster().uri(nodes.uris().get(0)).connect();
+        LogWarnings log = new LogWarnings(TopologyRefresher.class.getName());
+        LogWarnings lettuce = new LogWarnings("io.lettuce.core.protocol")) {
+      InMemoryRedis former = nodes.masterOf("a");
+      InMemoryRedis replica = nodes.replicasOf(former).get(0);
+      locks.lock("a").acquire().release();
+      RawRedis.at(replica.port()).command("CLUSTER", "FAILOVER");
+      // The client has the new topology when it no longer asks the former master.
+      inTime().until(() -> nodes.masterOf("a") == replica && !isAsked(former, locks));
+
+      former.close();
+
+      inTime().until(() -> lettuce.soFar().toString().contains(":" + former.port()));
+      assertThat(log.soFar()).isEmpty();
+    }
+  }
+
+  private static boolean isAsked(InMemoryRedis node, LockClient locks) throws InterruptedException {
+    RawRedis.at(node.port()).command("CONFIG", "RESETSTAT");
+    locks.lock("a").acquire().release();
+    return RawRedis.at(node.port()).command("INFO", "errorstats").contains("MOVED");
   }
 
   private static void awaitOutage(LogWarnings log, InMemoryRedis master, String end) {
