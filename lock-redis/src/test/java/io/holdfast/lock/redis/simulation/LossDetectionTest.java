@@ -9,7 +9,10 @@ import io.holdfast.lock.LockOptions;
 import io.holdfast.lock.LossReason;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** How soon a client detects that a lock was deleted, and what that costs. */
 class LossDetectionTest extends VirtualServerFixture {
@@ -17,13 +20,18 @@ class LossDetectionTest extends VirtualServerFixture {
   /** The client tracks a lock from half a second after its grant. */
   private static final Duration UNTIL_TRACKED = Duration.ofSeconds(1);
 
-  @Test
-  void deletedKey_isDetectedWithinAMillisecond() {
-    Lease lease = acquire(connect().lock(NAME));
+  static Stream<GrantKind> exclusiveKinds() {
+    return Stream.of(GrantKind.values()).filter(kind -> kind.stored().isExclusive());
+  }
+
+  @ParameterizedTest
+  @MethodSource("exclusiveKinds")
+  void deletedKey_isDetectedWithinAMillisecond(GrantKind kind) {
+    Lease lease = await(kind.request(connect()).lease());
     CompletionStage<LeaseEnd> ended = lease.ended();
     network.advance(UNTIL_TRACKED);
 
-    command("DEL", KEY);
+    command("DEL", kind.key());
     network.advance(Duration.ofMillis(1));
 
     assertThat(ended).isCompletedWithValue(new LeaseEnd.Lost(LossReason.GONE));

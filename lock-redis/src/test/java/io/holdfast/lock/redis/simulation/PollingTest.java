@@ -6,18 +6,10 @@ import io.holdfast.lock.DistributedLock;
 import io.holdfast.lock.Lease;
 import io.holdfast.lock.LockClient;
 import io.holdfast.lock.LockOptions;
-import io.holdfast.lock.engine.DefaultLockClient;
-import io.holdfast.lock.redis.internal.protocol.RedisBackend;
-import io.holdfast.lock.redis.internal.script.Inbox;
-import io.holdfast.lock.redis.internal.script.RedisKeys;
-import io.holdfast.lock.redis.internal.script.RedisNodeAdapter;
-import io.holdfast.lock.redis.internal.script.ServerProfile;
-import io.holdfast.lock.redis.internal.script.ServerProfile.KeyRule;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -33,40 +25,10 @@ class PollingTest extends VirtualServerFixture {
   /** An interval, and the round trips of a release, a poll and a request. */
   private static final Duration HANDOVER = Duration.ofMillis(52);
 
-  private int pollingClients;
   private int requests;
 
-  /** Is subscribed, but drops each message. */
-  private record DeafInbox(RedisNodeAdapter node) implements Inbox {
-    @Override
-    public String channel() {
-      return node.channel();
-    }
-
-    @Override
-    public void listen(ServerProfile profile, Consumer<String> onMessage, Runnable onSubscribed) {
-      node.listen(profile, message -> {}, onSubscribed);
-    }
-
-    @Override
-    public void close() {
-      node.close();
-    }
-  }
-
   private LockClient connectPolling() {
-    String name = "polling-" + ++pollingClients;
-    VirtualMachine machine = new VirtualMachine(network.host(name));
-    VirtualNode node = new VirtualNode(machine, "redis", text -> text);
-    node.onScript(words -> requests++);
-    Duration timeout = Duration.ofSeconds(2);
-    RedisNodeAdapter redis = new RedisNodeAdapter(node, "holdfast:inbox:" + name, machine, timeout);
-    RedisKeys keys = new RedisKeys("holdfast", new ServerProfile(KeyRule.DECLARED, false, false));
-    RedisBackend backend =
-        new RedisBackend(redis, new DeafInbox(redis), keys, machine, name, timeout, () -> {});
-    backend.listen();
-    network.advance(Duration.ofMillis(10));
-    return DefaultLockClient.create(backend, PATIENT, machine);
+    return connectPolling(PATIENT, null, words -> requests++);
   }
 
   private void refuseTime() {
@@ -243,5 +205,33 @@ class PollingTest extends VirtualServerFixture {
               turns[client]++;
               takeTurns(lock, turns, client);
             });
+  }
+
+  @Test
+  void secondWaitForALock_isPolledToo() {
+    DistributedLock other = connect().lock(NAME, PATIENT);
+    DistributedLock polling = connectPolling().lock(NAME);
+
+    for (int wait = 0; wait < 2; wait++) {
+      Lease holder = acquire(other);
+      CompletableFuture<Lease> waiter = waitFor(polling, 1).get(0);
+      network.advance(Duration.ofMillis(10));
+      await(holder.releaseAsync());
+      network.advance(HANDOVER);
+
+      assertThat(waiter).isCompleted();
+      await(waiter.join().releaseAsync());
+      network.advance(Duration.ofSeconds(1));
+    }
+  }
+
+  /** A lock stays reserved for a waiter only briefly. */
+  @Test
+  void waiter_afterALongWait_stillPollsTwiceASecond() {
+    acquire(connect().lock(NAME, PATIENT));
+    waitFor(connectPolling().lock(NAME), 1);
+    network.advance(Duration.ofMinutes(1));
+
+    assertThat(requestsIn(Duration.ofSeconds(10))).isGreaterThanOrEqualTo(20);
   }
 }

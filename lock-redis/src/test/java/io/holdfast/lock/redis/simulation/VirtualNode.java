@@ -91,6 +91,19 @@ final class VirtualNode implements RedisNode {
         .elements().stream().map(number -> ((Reply.Int) number).number()).toList();
   }
 
+  @Override
+  public CompletionStage<Long> awaitReplicas(int replicas, Duration timeout) {
+    return commands
+        .request("WAIT", Integer.toString(replicas), Long.toString(timeout.toMillis()))
+        .thenApply(reply -> numbers(reply).get(0));
+  }
+
+  /** Replies arrive on the thread of the test, so a blocking call must not wait for them. */
+  @Override
+  public boolean isIoThread() {
+    return true;
+  }
+
   /** Returns whether the server is a master now. */
   CompletionStage<Boolean> isMaster() {
     return commands

@@ -5,9 +5,20 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.holdfast.lock.DistributedLock;
 import io.holdfast.lock.Lease;
 import io.holdfast.lock.LockClient;
+import io.holdfast.lock.LockOptions;
+import io.holdfast.lock.engine.DefaultLockClient;
 import io.holdfast.lock.redis.RedisLocks;
+import io.holdfast.lock.redis.internal.protocol.RedisBackend;
+import io.holdfast.lock.redis.internal.protocol.ReplicaAcknowledger;
+import io.holdfast.lock.redis.internal.script.Inbox;
+import io.holdfast.lock.redis.internal.script.MasterConnections;
+import io.holdfast.lock.redis.internal.script.RedisKeys;
+import io.holdfast.lock.redis.internal.script.RedisNodeAdapter;
+import io.holdfast.lock.redis.internal.script.ServerProfile;
+import io.holdfast.lock.redis.internal.script.ServerProfile.KeyRule;
 import io.holdfast.lock.redis.testing.ServerFixture;
 import io.holdfast.server.embedded.VirtualRedis;
+import io.holdfast.server.simulation.VirtualHost;
 import io.holdfast.server.simulation.VirtualNetwork;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -15,6 +26,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A server and its clients in virtual time, for facts about how fast and how often something
@@ -26,11 +38,12 @@ abstract class VirtualServerFixture {
   static final String KEY = "holdfast:{job}";
 
   private static final String ADDRESS = "redis";
-  private static final Duration ONE_WAY = Duration.ofNanos(100_000);
+  static final Duration ONE_WAY = Duration.ofNanos(100_000);
   private static final int STEPS_IN_A_SECOND = 10_000;
 
   final VirtualNetwork network = new VirtualNetwork(1);
-  private final VirtualRedis server = VirtualRedis.start(network, network.host(ADDRESS));
+  final VirtualHost serverHost = network.host(ADDRESS);
+  final VirtualRedis server = VirtualRedis.start(network, serverHost);
 
   /** A lease without references would be reported as leaked, and no longer be renewed. */
   private final List<Object> results = new ArrayList<>();
@@ -58,6 +71,46 @@ abstract class VirtualServerFixture {
     LockClient client = builder.build(node, machine);
     network.advance(Duration.ofMillis(10));
     return client;
+  }
+
+  /** Connects a client that no message reaches, and whose scripts do not run TIME. */
+  final LockClient connectPolling(
+      LockOptions defaults,
+      ReplicaAcknowledger.@Nullable Policy replicas,
+      Consumer<String[]> onScript) {
+    String name = "polling-" + ++clients;
+    VirtualMachine machine = new VirtualMachine(network.host(name));
+    VirtualNode node = new VirtualNode(machine, ADDRESS, text -> text);
+    node.onScript(onScript);
+    Duration timeout = Duration.ofSeconds(2);
+    RedisNodeAdapter redis = new RedisNodeAdapter(node, "holdfast:inbox:" + name, machine, timeout);
+    RedisKeys keys = new RedisKeys("holdfast", new ServerProfile(KeyRule.DECLARED, false, false));
+    RedisBackend backend =
+        new RedisBackend(redis, new DeafInbox(redis), keys, machine, name, timeout, () -> {});
+    backend.listen();
+    if (replicas != null) {
+      backend.awaitReplicas(MasterConnections.toOne(redis), replicas);
+    }
+    network.advance(Duration.ofMillis(10));
+    return DefaultLockClient.create(backend, defaults, machine);
+  }
+
+  /** Is subscribed, but drops each message. */
+  private record DeafInbox(RedisNodeAdapter node) implements Inbox {
+    @Override
+    public String channel() {
+      return node.channel();
+    }
+
+    @Override
+    public void listen(ServerProfile profile, Consumer<String> onMessage, Runnable onSubscribed) {
+      node.listen(profile, message -> {}, onSubscribed);
+    }
+
+    @Override
+    public void close() {
+      node.close();
+    }
   }
 
   /** Advances the time until the stage is complete, which must be within a second. */
