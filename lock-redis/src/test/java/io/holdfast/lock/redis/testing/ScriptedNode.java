@@ -28,6 +28,8 @@ public class ScriptedNode implements ScriptExecutor {
   final List<String> closed;
   private final ClockStepDetector clock = new ClockStepDetector("script");
   public RuntimeException failureToClose;
+  public KeyListener keyListener = KeyListener.NONE;
+  public boolean isWatching = true;
 
   public ScriptedNode(List<String> closed) {
     this.closed = closed;
@@ -67,7 +69,8 @@ public class ScriptedNode implements ScriptExecutor {
 
   @Override
   public boolean watch(KeyListener listener) {
-    return true;
+    keyListener = listener;
+    return isWatching;
   }
 
   @Override
@@ -78,7 +81,7 @@ public class ScriptedNode implements ScriptExecutor {
 
   @Override
   public boolean isWatching() {
-    return true;
+    return isWatching;
   }
 
   @Override

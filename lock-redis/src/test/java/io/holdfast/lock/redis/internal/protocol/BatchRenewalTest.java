@@ -191,4 +191,30 @@ class BatchRenewalTest {
 
     assertThatThrownBy(replies::join).hasCause(cause);
   }
+
+  /** The proxy sends a script to the shard of its first key, where the other locks are missing. */
+  @Test
+  void renew_behindAShardingProxy_runsOneScriptPerLock() {
+    ServerProfile proxy = new ServerProfile(ServerProfile.KeyRule.FIRST_KEY, true, true);
+
+    assertThat(renewal(new RedisKeys("holdfast", proxy)).of(leases("x", "x}z"))).isNotDone();
+
+    assertThat(node.runs)
+        .extracting(ScriptedNode.Run::keys)
+        .containsExactlyInAnyOrder(List.of("holdfast:{x}"), List.of("holdfast:{x}z}"));
+  }
+
+  @Test
+  void shortening_ofALostLock_thatMissesItsDeadline_reportsTheLoss() {
+    Renewal shorter =
+        new Renewal(lease("a").key(), Duration.ofSeconds(5), Renewal.Shortening.UNLESS_LATE);
+    CompletableFuture<List<RenewalReply>> replies =
+        renewal.of(List.of(shorter)).toCompletableFuture();
+
+    node.runs.get(0).reply().complete(List.of(3L));
+    node.runs.get(1).reply().complete(List.of(5_000_000L)); // The server's clock.
+    node.runs.get(2).reply().complete(List.of(4L));
+
+    assertThat(replies).isCompletedWithValue(List.of(RenewalReply.GONE));
+  }
 }

@@ -155,6 +155,50 @@ class RecallsTest {
     assertThat(retention.isEnded()).isTrue();
   }
 
+  @Test
+  void changeOfLockThatCannotBeChecked_endsRetention() {
+    arguments.tracked(true);
+    Retention retention = granted(SERVER_TIME, 1);
+
+    recalls.onChange("holdfast:{job}");
+    node.last().reply().completeExceptionally(BackendException.transientFailure("cut", null));
+
+    assertThat(retention.isEnded()).isTrue();
+  }
+
+  @Test
+  void queuesThatAreTrackedTogether_endTheRetentionForWhichOthersWait() {
+    arguments.tracked(true);
+    Retention retention = granted(SERVER_TIME, 1);
+
+    recalls.trackQueues(List.of("another", "job"));
+    node.tracks.get(0).reply().complete(1L);
+    node.tracks.stream()
+        .filter(track -> track.keys().contains("holdfast:{job}:queue"))
+        .forEach(track -> track.reply().complete(1L));
+
+    assertThat(retention.isEnded()).isTrue();
+  }
+
+  @Test
+  void trackingThatFailsDuringARequest_endsItsRetention() {
+    arguments.tracked(true);
+    var unused = granted(SERVER_TIME, 1).ended().thenRun(() -> arguments.tracked(false));
+
+    assertThat(recalls.register(request("later", true))).isCompleted();
+  }
+
+  /** Its renewal would otherwise mark the lock as retained again. */
+  @Test
+  void grant_afterALaterRequestOfThisClient_isNotRetainable() {
+    arguments.tracked(true);
+    granted(SERVER_TIME, 1);
+
+    assertThat(recalls.register(request("later", true))).isNotDone();
+
+    assertThat(recalls.isRetainable(request("mine", true))).isFalse();
+  }
+
   /** The server drops tracked keys without a message when it has too many. */
   @Test
   void renewal_endsRetention_ifOthersWait() {

@@ -78,7 +78,7 @@ class RecentReleasesTest {
   @Test
   void repeat_whileTheNewMasterCanHaveTheLock_sendsIt() {
     release();
-    runtime.pause(Duration.ofSeconds(29));
+    runtime.pause(Duration.ofSeconds(44));
 
     releases.repeat();
 
@@ -108,5 +108,16 @@ class RecentReleasesTest {
 
     assertThat(delaysMillis).containsExactly(6_001L, 2_001L);
     assertThat(repeated).containsExactly(KEY);
+  }
+
+  @Test
+  void repeat_ofMoreReleasesThanABatchHolds_sendsAll() {
+    for (int i = 0; i < 300; i++) {
+      release();
+    }
+
+    releases.repeat();
+
+    assertThat(repeated).hasSize(300);
   }
 }

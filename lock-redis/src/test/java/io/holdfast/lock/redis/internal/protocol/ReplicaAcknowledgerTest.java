@@ -8,6 +8,7 @@ import io.holdfast.lock.redis.internal.script.MasterConnections;
 import io.holdfast.lock.redis.internal.script.RedisKeys;
 import io.holdfast.lock.redis.internal.script.ScriptArguments;
 import io.holdfast.lock.redis.internal.script.ScriptExecutor;
+import io.holdfast.lock.redis.internal.script.ServerProfile;
 import io.holdfast.lock.redis.testing.ScriptedInbox;
 import io.holdfast.lock.redis.testing.ScriptedNode;
 import io.holdfast.lock.spi.AcquireReply;
@@ -32,6 +33,7 @@ class ReplicaAcknowledgerTest {
     final List<CompletableFuture<Long>> waits = new ArrayList<>();
     long session = 1;
     long hasGrant = 1;
+    CompletableFuture<Void> scriptReply = CompletableFuture.completedFuture(null);
 
     ScriptedMaster() {
       super(new ArrayList<>());
@@ -50,7 +52,7 @@ class ReplicaAcknowledgerTest {
     @Override
     public CompletionStage<List<Long>> run(RedisScript script, String[] keys, String... args) {
       checkedGrants.add(args.length);
-      return CompletableFuture.completedStage(Collections.nCopies(args.length, hasGrant));
+      return scriptReply.thenApply(arrived -> Collections.nCopies(args.length, hasGrant));
     }
 
     @Override
@@ -60,9 +62,9 @@ class ReplicaAcknowledgerTest {
     }
   }
 
-  private static final RedisKeys KEYS = new RedisKeys("holdfast");
+  private static final RedisKeys KEYS = new RedisKeys("holdfast", ServerProfile.CLUSTER);
 
-  private final ScriptedMaster master = new ScriptedMaster();
+  private ScriptedMaster master = new ScriptedMaster();
   private final ReplicaAcknowledger replication =
       new ReplicaAcknowledger(
           new MasterConnections() {
@@ -120,15 +122,15 @@ class ReplicaAcknowledgerTest {
   @Test
   void grants_arrivingDuringWait_shareTheNextWait() {
     CompletableFuture<AcquireReply> first = grant("a");
-    List<CompletableFuture<AcquireReply>> others = List.of(grant("b"), grant("c"), grant("d"));
+    List<CompletableFuture<AcquireReply>> others = List.of(grant("b"), grant("b}c"), grant("d"));
 
     master.waits.get(0).complete(2L);
     assertThat(first).isCompleted();
     assertThat(others).noneMatch(CompletableFuture::isDone);
     master.waits.get(1).complete(2L);
 
-    assertThat(others).allMatch(CompletableFuture::isDone);
-    assertThat(master.checkedGrants).containsExactly(1, 3);
+    assertThat(others).allSatisfy(grant -> assertThat(grant).isCompleted());
+    assertThat(master.checkedGrants).containsExactly(1, 2, 1); // One script for each slot.
   }
 
   @Test
@@ -164,5 +166,27 @@ class ReplicaAcknowledgerTest {
 
     assertRefused(grant, "no answer");
     assertThat(next).isCompleted();
+  }
+
+  /** A script that the server does not know is sent again, and would then follow the WAIT. */
+  @Test
+  void wait_isSentOnlyAfterTheReplyToTheWrite() {
+    master.scriptReply = new CompletableFuture<>();
+
+    assertThat(grant("a")).isNotDone();
+    assertThat(master.waits).isEmpty();
+
+    master.scriptReply.complete(null);
+    assertThat(master.waits).hasSize(1);
+  }
+
+  @Test
+  void grant_afterTheConnectionToItsMasterWasReplaced_usesTheNewOne() {
+    assertThat(grant("a")).isNotDone();
+    master = new ScriptedMaster();
+
+    assertThat(grant("b")).isNotDone();
+
+    assertThat(master.waits).hasSize(1);
   }
 }
