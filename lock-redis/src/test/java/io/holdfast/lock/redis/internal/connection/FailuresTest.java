@@ -1,6 +1,7 @@
 package io.holdfast.lock.redis.internal.connection;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.holdfast.lock.spi.BackendException;
 import io.lettuce.core.RedisCommandExecutionException;
@@ -10,6 +11,7 @@ import io.lettuce.core.RedisException;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -201,5 +203,22 @@ class FailuresTest {
   @ValueSource(strings = {"READONLY You can't write", "MASTERDOWN Link with MASTER is down"})
   void errorFromReplica_isRecognized(String reply) {
     assertThat(Failures.isFromReplica(new RedisCommandExecutionException(reply))).isTrue();
+  }
+
+  /** The engine releases what such a request may have been granted. */
+  @Test
+  void requestWithoutAReply_mayHaveHadAnEffect() {
+    assertThat(Failures.at(NODE, new TimeoutException()).isWithoutEffect()).isFalse();
+    assertThat(Failures.at(NODE, new RedisException("closed")).isWithoutEffect()).isFalse();
+  }
+
+  /** Otherwise a replica that is slow to reveal its role would count as a master. */
+  @Test
+  void unlessTimeout_replacesARefusal_butNoTimeout() {
+    Function<Throwable, String> fallback = Failures.unlessTimeout("default");
+
+    assertThat(fallback.apply(refused("NOPERM no permission"))).isEqualTo("default");
+    assertThatThrownBy(() -> fallback.apply(Failures.at(NODE, new TimeoutException())))
+        .hasRootCauseInstanceOf(TimeoutException.class);
   }
 }

@@ -141,6 +141,31 @@ class HostWatchTest {
     assertThat(moves).isEmpty();
   }
 
+  /** A cache keeps the answer from its arrival on. */
+  @Test
+  void wrongAnswer_thatIsSlowAndThenCached_isNotFollowed() {
+    CompletableFuture<List<InetSocketAddress>> slow = new CompletableFuture<>();
+    lookup = () -> slow;
+    time.advance(HostWatch.INTERVAL.plusSeconds(4));
+
+    slow.complete(List.of(NEW));
+    time.advance(HostWatch.CONFIRMATION_TIME);
+
+    assertThat(moves).isEmpty();
+  }
+
+  @Test
+  void lookupThatBeganDuringTheConfirmation_doesNotEndIt() {
+    time.advance(HostWatch.INTERVAL);
+    CompletableFuture<List<InetSocketAddress>> slow = new CompletableFuture<>();
+    lookup = () -> slow;
+    time.advance(Duration.ofSeconds(10));
+
+    slow.complete(List.of(NEW));
+
+    assertThat(moves).isEmpty();
+  }
+
   @Test
   void failedLookups_confirmNoAnswer() {
     time.advance(HostWatch.INTERVAL);
@@ -162,6 +187,29 @@ class HostWatchTest {
     }
 
     assertThat(moves).containsExactly(NEW);
+  }
+
+  @Test
+  void sessionAtAnotherAddress_doesNotContinueTheConfirmation() {
+    time.advance(HostWatch.INTERVAL.plusSeconds(4));
+    session.isInUse = false;
+
+    new HostWatch(new Watched(), DEAD, time, watch).startNow();
+    time.advance(Duration.ofSeconds(4));
+
+    assertThat(moves).isEmpty();
+  }
+
+  @Test
+  void probeThatFailsAtTheEndOfTheConfirmation_startsItAgain() {
+    time.advance(HostWatch.INTERVAL);
+    probe = CompletableFuture.failedStage(new IOException());
+    time.advance(Duration.ofMinutes(1));
+
+    probe = reaching(Identity.OTHER);
+    time.advance(HostWatch.CONFIRMATION_TIME);
+
+    assertThat(moves).isEmpty();
   }
 
   @Test

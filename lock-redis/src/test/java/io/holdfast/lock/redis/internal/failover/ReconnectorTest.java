@@ -12,6 +12,9 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** When a connection is replaced, and what happens to the old one in the meantime. */
 class ReconnectorTest {
@@ -27,11 +30,17 @@ class ReconnectorTest {
   private static final class Link implements Reconnector.Connection {
     private boolean responsive;
     private boolean ended;
+    private boolean abandoned;
     private boolean throwsAtEnd;
 
     @Override
     public boolean hasAnsweredSince(long nanoTime) {
       return responsive;
+    }
+
+    @Override
+    public void abandon() {
+      abandoned = !ended;
     }
 
     @Override
@@ -173,6 +182,56 @@ class ReconnectorTest {
 
     assertThat(reconnector.current()).isSameAs(second);
     assertThat(first.ended).isTrue();
+  }
+
+  /** Otherwise its requests could arrive after those of the next connection. */
+  @ParameterizedTest
+  @EnumSource
+  void replacedConnection_isAbandoned_andCounted(Reason reason) {
+    reconnector.start(first);
+
+    reconnector.replace(first, reason);
+    attempts.get(0).complete(new Link());
+
+    assertThat(first.abandoned).isTrue();
+    assertThat(reconnector.disconnects()).isOne();
+  }
+
+  @Test
+  void lateFailureOfAReplacedConnection_keepsTheNextOne() {
+    reconnector.start(first);
+    reconnector.replace(first, Reason.LOST);
+    Link second = new Link();
+    attempts.get(0).complete(second);
+
+    reconnector.replace(first, Reason.LOST);
+
+    assertThat(reconnector.current()).isSameAs(second);
+  }
+
+  /** A demoted master replies, too. */
+  @ParameterizedTest
+  @CsvSource({"INCOMPLETE, UNRESPONSIVE", "UNRESPONSIVE, INCOMPLETE"})
+  void incompleteConnection_thatReplies_isStillReplaced(Reason earlier, Reason later) {
+    reconnector.start(first);
+    reconnector.replace(first, earlier);
+    reconnector.replace(first, later);
+
+    first.responsive = true;
+    runDueTasks();
+    Link second = new Link();
+    attempts.get(0).complete(second);
+
+    assertThat(reconnector.current()).isSameAs(second);
+  }
+
+  @Test
+  void retryNow_doesNotWaitForAHangingAttempt() {
+    reconnector.start();
+
+    reconnector.retryNow();
+
+    assertThat(attempts).hasSize(2);
   }
 
   @Test
