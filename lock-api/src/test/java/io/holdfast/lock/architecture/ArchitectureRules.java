@@ -2,6 +2,7 @@ package io.holdfast.lock.architecture;
 
 import static com.tngtech.archunit.base.DescribedPredicate.alwaysTrue;
 import static com.tngtech.archunit.base.DescribedPredicate.describe;
+import static com.tngtech.archunit.base.DescribedPredicate.not;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
@@ -11,6 +12,7 @@ import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
+import io.holdfast.lock.engine.runtime.Engine;
 import java.time.Clock;
 import java.time.Instant;
 import java.util.regex.Pattern;
@@ -117,6 +119,18 @@ public final class ArchitectureRules {
                           && call.getTargetOwner().getSimpleName().equals("Assumptions")))
           .because(
               "the reports do not name what such an assumption skips; use @EnabledIf on the class");
+
+  /** Other modules use the engine through its client, and through helpers without state. */
+  @ArchTest
+  public static final ArchRule NO_ENGINE =
+      noClasses()
+          .that()
+          .resideOutsideOfPackage("io.holdfast.lock.engine..")
+          .and(not(isTest()))
+          .should()
+          .dependOnClassesThat()
+          .belongToAnyOf(Engine.class)
+          .because("it has the state of a whole client, which only the engine may change");
 
   /** Only tests depend on the test server. */
   @ArchTest
