@@ -431,4 +431,17 @@ class LateReplyTest {
 
     assertThat(release).isCompletedWithValue(ReleaseResult.UNCONFIRMED);
   }
+
+  /** The backend finds a request that is still in its queue by the wait time. */
+  @Test
+  void release_hasTheWaitTimeOfItsAcquisition() {
+    CompletableFuture<Lease> waiter = acquire();
+    backend.lastRequest().reply().complete(grant(1));
+
+    assertThat(runtime.granted(waiter).releaseAsync().toCompletableFuture()).isNotDone();
+
+    assertThat(backend.lastRelease().key().waitTime())
+        .isPositive()
+        .isEqualTo(backend.lastRequest().key().waitTime());
+  }
 }

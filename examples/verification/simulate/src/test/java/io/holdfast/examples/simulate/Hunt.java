@@ -2,6 +2,9 @@ package io.holdfast.examples.simulate;
 
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
+import java.lang.reflect.Constructor;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
 import java.nio.charset.StandardCharsets;
 
 /** Searches for a schedule with a violation. Loaded once for each mutant. */
@@ -17,6 +20,28 @@ final class Hunt {
       }
     }
     return 0;
+  }
+
+  /**
+   * Returns whether the assertions of a unit test hold.
+   *
+   * @param test {@code class#method}; the class must have no setup methods
+   */
+  static boolean passes(String test) throws ReflectiveOperationException {
+    String[] names = test.split("#", 2);
+    Constructor<?> constructor = Class.forName(names[0]).getDeclaredConstructor();
+    Method method = constructor.getDeclaringClass().getDeclaredMethod(names[1]);
+    constructor.setAccessible(true);
+    method.setAccessible(true);
+    try {
+      method.invoke(constructor.newInstance());
+      return true;
+    } catch (InvocationTargetException e) {
+      if (e.getCause() instanceof AssertionError) {
+        return false;
+      }
+      throw e;
+    }
   }
 
   static Schedule schedule(boolean oneServer, long seed) {

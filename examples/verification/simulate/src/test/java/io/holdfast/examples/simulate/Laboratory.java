@@ -22,7 +22,7 @@ import javax.tools.SimpleJavaFileObject;
 import javax.tools.StandardJavaFileManager;
 import javax.tools.ToolProvider;
 
-/** Runs the simulation against production code with a bug in it. */
+/** Runs the simulation or a unit test against production code with a bug in it. */
 final class Laboratory {
 
   private final Path work;
@@ -44,6 +44,11 @@ final class Laboratory {
   /** Returns the output and exit status of the command line if the code has the bug. */
   String simulate(Mutant mutant, String... arguments) throws IOException {
     return (String) hunt(mutant, "simulate", (Object) arguments);
+  }
+
+  /** Returns whether a unit test of the engine passes if the code has the bug. */
+  boolean passes(Mutant mutant, String test) throws IOException {
+    return (boolean) hunt(mutant, "passes", test);
   }
 
   private Object hunt(Mutant mutant, String how, Object... arguments) throws IOException {

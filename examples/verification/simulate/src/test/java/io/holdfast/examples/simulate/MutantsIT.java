@@ -14,8 +14,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Checks that the simulation finds every planted bug, and prints the seed for each. {@code
- * -Dmutants.seed=N} searches for all of them from that seed, also for the rare ones.
+ * Checks that every planted bug is found, and prints the seed or the unit test for each. {@code
+ * -Dmutants.seed=N} makes the simulation search for all of them from that seed, also for the rare
+ * ones.
  */
 @Tag("mutants")
 class MutantsIT {
@@ -36,15 +37,44 @@ class MutantsIT {
           "a late request sets the first lease time again", 5_290L,
           "a failed attempt is not undone", 8_593L,
           "a request after the wait time starts another request timeout", 20_356L,
-          "a release has another wait time than its acquisition", 58_104L,
-          "a lock is released only once after a request without a reply", 120_609L,
           "a lease ignores that the time of its retained lock was shortened", 133_916L,
           "the time limit of a recall is not set if another request follows", 177_567L);
+
+  /**
+   * The bugs for which no current seed is known, and the unit test of the engine that finds each.
+   */
+  private static final Map<String, String> UNIT_TESTS =
+      Map.of(
+          "a release has another wait time than its acquisition",
+          "io.holdfast.lock.engine.lease.LateReplyTest#release_hasTheWaitTimeOfItsAcquisition",
+          "a lock is released only once after a request without a reply",
+          "io.holdfast.lock.engine.lease.LateReplyTest"
+              + "#requestWithoutAReply_isReleasedTwice_becauseItMayRunLater");
 
   @TempDir private Path work;
 
   static List<Mutant> mutants() {
-    return Mutant.all();
+    boolean searchesAll = System.getProperty(SEED_PROPERTY) != null;
+    return Mutant.all().stream()
+        .filter(mutant -> searchesAll || !UNIT_TESTS.containsKey(mutant.name()))
+        .toList();
+  }
+
+  static List<Mutant> mutantsWithoutASeed() {
+    return Mutant.all().stream().filter(mutant -> UNIT_TESTS.containsKey(mutant.name())).toList();
+  }
+
+  @ParameterizedTest
+  @MethodSource("mutantsWithoutASeed")
+  void unitTest_ofPlantedBug_fails(Mutant mutant) throws IOException {
+    String test = UNIT_TESTS.get(mutant.name());
+    Laboratory laboratory = new Laboratory(work);
+
+    assertThat(laboratory.passes(mutant, test)).as("%s passes with the bug", test).isFalse();
+    assertThat(laboratory.passes(mutant.corrected(), test))
+        .as("%s passes without it", test)
+        .isTrue();
+    System.out.printf("%-75s found by %s%n", mutant, test);
   }
 
   @ParameterizedTest
