@@ -43,8 +43,12 @@ enum SqlKind {
       Pattern.compile("\\b(SEARCH_PATH|SCHEMA|ROLE|AUTHORIZATION)\\b");
   private static final Pattern COMMITTING_SETTING =
       Pattern.compile("\\b(AUTOCOMMIT|STATEMENT|PASSWORD)\\b");
+
+  /** The possessive repetition keeps the matcher from using a stack frame for each call. */
   private static final Pattern SET_CONFIG =
-      Pattern.compile("SELECT(\\s*,?\\s*(PG_CATALOG\\.)?SET_CONFIG\\s*\\([^()]*\\))+");
+      Pattern.compile(
+          "SELECT([\\s,]*+(PG_CATALOG\\.)?SET_CONFIG\\s*+\\([^()]*+\\)(\\s*+(AS\\s++)?\\w++)?)++");
+
   private static final Pattern TEMPORARY = Pattern.compile("[A-Z]+\\s+TEMPORARY\\b");
   private static final Pattern USE = Pattern.compile("USE\\s+\\S+");
   private static final Pattern ABOUT_LAST_STATEMENT =

@@ -2,6 +2,8 @@ package io.holdfast.lock.spring.fencing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -38,7 +40,12 @@ class SqlKindTest {
           SWITCH   | SET LOCAL ROLE tenant
           SWITCH   | use tenant
           SWITCH   | select set_config('role', ?, true), set_config('app.user', ?, true)
+          SWITCH   | SELECT set_config('search_path', ?, true) AS x
+          SWITCH   | SELECT pg_catalog.set_config('a.b', ?, true) a, set_config('role', ?, true) AS "b"
           FUNCTION | select set_config('role', ?, true), transfer(1)
+          FUNCTION | select set_config('role', ?, true) AS x, transfer(1)
+          FUNCTION | select set_config('role', ?, true) FROM transfer(1)
+          FUNCTION | select set_config('role', ?, true) FROM t
           WRITE    | ROLLBACK TO SAVEPOINT a
           COMMIT   | commit work
           BEGIN    | BEGIN
@@ -95,6 +102,24 @@ class SqlKindTest {
           """)
   void statement_isReadAsItsDatabaseMay(SqlSyntax syntax, SqlKind kind, String sql) {
     assertThat(kindOf(sql, syntax)).isEqualTo(kind);
+  }
+
+  @Test
+  void manyCallsOfSetConfig_doNotOverflowTheStack() {
+    String sql = "SELECT " + "set_config('a.b', ?, true), ".repeat(20_000) + "set_config(?, ?, ?)";
+
+    assertThat(kindOf(sql, SqlSyntax.POSTGRESQL)).isEqualTo(SqlKind.SWITCH);
+  }
+
+  /** Takes many minutes if the time is quadratic. */
+  @Test
+  @Timeout(30)
+  void manyBlanks_areReadInLinearTime() {
+    String blanks = " ".repeat(500_000);
+
+    assertThat(kindOf("SELECT" + blanks + "1", SqlSyntax.POSTGRESQL)).isEqualTo(SqlKind.QUERY);
+    assertThat(kindOf("SELECT set_config(?, ?, ?)" + blanks + "+ 1", SqlSyntax.POSTGRESQL))
+        .isEqualTo(SqlKind.FUNCTION);
   }
 
   private static SqlKind kindOf(String sql, SqlSyntax syntax) {

@@ -248,6 +248,19 @@ class PostgresFencedTransactionIT extends RandomProgramContract {
   }
 
   @Test
+  void searchPathFromSetConfigWithAnAlias_isFencedInTheSchemaBefore() {
+    jdbc.execute("CREATE SCHEMA aliased CREATE TABLE entry (text VARCHAR(20))");
+
+    books.inTransaction(
+        () -> {
+          jdbc.queryForList("SELECT set_config('search_path', ?, true) AS path", "aliased");
+          books.write("mine");
+        });
+
+    assertThat(jdbc.queryForList("SELECT * FROM aliased.entry")).hasSize(1);
+  }
+
+  @Test
   void olderHolder_withAnotherRoleAndSearchPath_blocksNobodyAndCommitsNothing() {
     jdbc.execute(
         "CREATE ROLE guest; CREATE SCHEMA AUTHORIZATION guest CREATE TABLE entry (text TEXT)");
