@@ -188,6 +188,12 @@ class LocksPageIT {
   }
 
   @Test
+  void holderOfSeveralPermits_showsTheirNumber() {
+    assertThat(SEEN.get("semaphore")).contains("semaphore · 2 permits");
+    assertThat(SEEN.get("old")).doesNotContain("permits", "readers");
+  }
+
+  @Test
   void job_showsWhereAndHowItsLastRunEnded_andWhyItWasSkipped() {
     assertThat(SEEN.get("jobs").replace('\u00a0', ' '))
         .contains("2 scheduled jobs, 1 with a problem", "cron 0 0 3 * * *", "<b>shop</b>@a:1")
