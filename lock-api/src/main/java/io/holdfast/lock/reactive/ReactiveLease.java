@@ -2,6 +2,7 @@ package io.holdfast.lock.reactive;
 
 import io.holdfast.lock.DistributedLock;
 import io.holdfast.lock.Lease;
+import io.holdfast.lock.engine.runtime.FatalErrors;
 import java.util.function.Function;
 import org.reactivestreams.Publisher;
 import reactor.core.publisher.Flux;
@@ -15,6 +16,11 @@ import reactor.core.publisher.Mono;
  *
  * <p>The loss of the lease does not stop the work. Call {@link Lease#ensureHeld()} in the work, or
  * stop the work when {@link Lease#ended()} completes.
+ *
+ * <p>A fatal error of the work, such as {@link NoClassDefFoundError}, fails the publisher if it is
+ * thrown while the work is created or subscribed to. If an operator throws one later, Reactor
+ * signals nothing, and only {@link io.holdfast.lock.LockOptions.Builder#maxHold maxHold} frees the
+ * lock. The same option limits a {@code Flux} that is never cancelled, as behind {@code cache}.
  *
  * <p>This class needs {@code reactor-core}, which is an optional dependency of {@code lock-api} and
  * comes with Lettuce.
@@ -32,7 +38,8 @@ public final class ReactiveLease {
    */
   public static <T> Mono<T> mono(
       DistributedLock lock, Function<? super Lease, ? extends Mono<? extends T>> work) {
-    return lease(lock).mono(lease -> lease.flatMap(work));
+    Function<Lease, Mono<T>> start = held -> FatalErrors.signal(Mono.defer(() -> work.apply(held)));
+    return lease(lock).mono(lease -> lease.flatMap(start));
   }
 
   /**
@@ -45,7 +52,8 @@ public final class ReactiveLease {
    */
   public static <T> Flux<T> flux(
       DistributedLock lock, Function<? super Lease, ? extends Publisher<? extends T>> work) {
-    return lease(lock).flux(lease -> lease.flatMapMany(work));
+    Function<Lease, Flux<T>> start = held -> Flux.defer(() -> Flux.from(work.apply(held)));
+    return lease(lock).flux(lease -> lease.flatMapMany(start.andThen(FatalErrors::signal)));
   }
 
   private static ReactiveResource<Lease> lease(DistributedLock lock) {

@@ -86,6 +86,48 @@ class ReactiveLeaseTest {
     assertThat(signals).containsExactly("no");
   }
 
+  private static String failFatally() {
+    throw new NoClassDefFoundError("fatal");
+  }
+
+  @Test
+  void mono_workThrowsAFatalError_failsAfterReleasingTheLock() {
+    subscribe(ReactiveLease.<String>mono(lock, lease -> Mono.just(failFatally())).flux());
+
+    assertThat(signals).containsExactly("fatal");
+  }
+
+  @Test
+  void mono_callableThrowsAFatalError_afterAWait_failsAfterReleasingTheLock() {
+    Lease other = lock.acquireAsync().toCompletableFuture().join();
+    Mono<String> work = Mono.fromCallable(ReactiveLeaseTest::failFatally);
+    subscribe(ReactiveLease.<String>mono(lock, lease -> work).flux());
+
+    other.release();
+
+    assertThat(signals).containsExactly("fatal");
+  }
+
+  @Test
+  void flux_workThrowsAFatalError_failsAfterReleasingTheLock() {
+    subscribe(ReactiveLease.flux(lock, lease -> Flux.just(failFatally())));
+
+    assertThat(signals).containsExactly("fatal");
+  }
+
+  @Test
+  void flux_operatorThrowsAFatalError_cancelsTheWorkBeforeTheRelease() {
+    Flux<String> work =
+        Flux.just("a", "b")
+            .hide()
+            .doOnCancel(() -> signals.add("cancelled" + held()))
+            .map(value -> value.equals("a") ? value : failFatally());
+
+    subscribe(ReactiveLease.flux(lock, lease -> work));
+
+    assertThat(signals).containsExactly("a under the lock", "cancelled under the lock", "fatal");
+  }
+
   @Test
   void mono_cancelled_releasesTheLock() {
     Disposable subscription =

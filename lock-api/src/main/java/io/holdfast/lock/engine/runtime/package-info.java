@@ -1,6 +1,7 @@
 /**
  * What a client runs on: its timers, the threads of its callbacks, and the way to its backend.
- * Nothing here knows who holds a lock or waits for one. Uses only the API and the SPI.
+ * Nothing here knows who holds a lock or waits for one. Uses only the API and the SPI, except that
+ * {@code FatalErrors} needs Reactor.
  *
  * <p>Begin with {@code Engine}, which has one of each. {@code TimerQueue} runs all timers on one
  * thread. {@code RequestLimiter} keeps a burst of requests off the connection. {@code Cleanup}

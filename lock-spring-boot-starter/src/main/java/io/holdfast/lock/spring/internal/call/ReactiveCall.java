@@ -1,6 +1,7 @@
 package io.holdfast.lock.spring.internal.call;
 
 import io.holdfast.lock.LockException;
+import io.holdfast.lock.engine.runtime.FatalErrors;
 import io.holdfast.lock.reactive.ReactiveResource;
 import io.holdfast.lock.spring.internal.classpath.OptionalClasses;
 import io.holdfast.lock.spring.internal.method.DeferredWork;
@@ -12,6 +13,7 @@ import java.io.Serial;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
@@ -21,6 +23,7 @@ import org.reactivestreams.Publisher;
 import org.springframework.aop.ProxyMethodInvocation;
 import org.springframework.aop.interceptor.ExposeInvocationInterceptor;
 import org.springframework.core.ReactiveAdapter;
+import reactor.core.Exceptions;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.publisher.Signal;
@@ -206,9 +209,18 @@ final class ReactiveCall {
               try {
                 sink.next(publisher(acquired, work));
               } catch (Throwable e) {
-                sink.error(e);
+                if (Exceptions.isFatal(e)) {
+                  sink.next(failed(e));
+                } else {
+                  sink.error(e);
+                }
               }
             });
+  }
+
+  /** Hides the source from operators, which would throw a fatal error instead of signalling it. */
+  private static Mono<?> failed(Throwable failure) {
+    return Mono.error(failure).hide();
   }
 
   /** Returns whether a request has caused the outcome. Nested calls and jobs keep their thread. */
@@ -229,11 +241,13 @@ final class ReactiveCall {
     }
     if (failure instanceof LockException e) {
       Object result = operation.handleFailure(call, operation.method().method(), e);
-      return result instanceof SuspendingFallback fallback
-          ? ReactiveCoroutines.call(fallback)
-          : published(result);
+      Publisher<?> instead =
+          result instanceof SuspendingFallback fallback
+              ? ReactiveCoroutines.call(fallback)
+              : published(result);
+      return instead instanceof Mono<?> one ? FatalErrors.signal(one) : FatalErrors.signal(instead);
     }
-    return Mono.error(failure == null ? new IllegalStateException("no lease") : failure);
+    return failed(failure == null ? new IllegalStateException("no lease") : failure);
   }
 
   /** Calls the method, unless the subscriber has just cancelled the call. */
@@ -285,17 +299,25 @@ final class ReactiveCall {
             ? lossOf(lease).doOnNext(lost::set)
             : Mono.never();
     Mono<Object> failure = Mono.fromSupplier(lost::get).flatMap(Mono::error);
+    // The doOnTerminate and doOnError of a Flux would throw a fatal error instead of passing it on.
     return adapter != null && adapter.isMultiValue()
         ? Flux.from(asTask(Flux.from(body), lease, work))
-            .doOnTerminate(work::onBodyEnded)
+            .doOnEach(
+                signal -> {
+                  if (!signal.isOnNext()) {
+                    work.onBodyEnded();
+                  }
+                })
             .takeUntilOther(loss)
+            .transform(FatalErrors::signal)
             .concatWith(failure)
-            .doOnError(lease::failed)
+            .doOnEach(signal -> Optional.ofNullable(signal.getThrowable()).ifPresent(lease::failed))
             .doOnCancel(lease::cancelled)
             .contextWrite(context -> work.addTo(context.put(CallLease.class, lease)))
         : Mono.fromDirect(asTask(Mono.from(body), lease, work))
             .doOnTerminate(work::onBodyEnded)
             .takeUntilOther(loss)
+            .transform(FatalErrors::signal)
             .switchIfEmpty(failure)
             .doOnError(lease::failed)
             .doOnCancel(lease::cancelled)
