@@ -44,6 +44,9 @@ public final class LockAnnotationParser {
   /** The classes and annotations already reported. One annotation can apply to several methods. */
   private final Set<List<Object>> unusedFallbacks = ConcurrentHashMap.newKeySet();
 
+  /** The methods and names already reported. A method is parsed for each class that has it. */
+  private final Set<List<Object>> parametersInNames = ConcurrentHashMap.newKeySet();
+
   /**
    * Creates a parser for the annotations of one application.
    *
@@ -70,6 +73,7 @@ public final class LockAnnotationParser {
         annotations.stream().map(each -> names(each, locked)).toList();
     requireConsistent(declared, names, locked);
     warnOfUnusedFallback(declared, locked);
+    names.forEach(each -> warnOfParameterInName(each, locked));
     ExecutionModel executionModel = ExecutionModel.of(locked);
     if (declared.interruptOnLoss() && executionModel == ExecutionModel.WEB_REQUEST) {
       throw locked.invalid(
@@ -214,6 +218,21 @@ public final class LockAnnotationParser {
       }
       LOG.warn(
           "@DistributedLock on {}: each call will fail, because its {}", locked, e.getMessage());
+    }
+  }
+
+  private void warnOfParameterInName(LockNameResolver.Source declared, LockedMethod locked) {
+    String correction = ParameterInName.correction(declared, locked).orElse(null);
+    if (correction != null
+        && !locked.isJob()
+        && parametersInNames.add(List.of(locked.method(), declared))) {
+      LOG.warn(
+          "@DistributedLock on {}: its name \"{}\" is not evaluated, so all calls{} share one lock."
+              + " For one lock per value, give this method {}",
+          locked,
+          declared.name(),
+          declared.keys().isEmpty() ? "" : " with the same key",
+          correction);
     }
   }
 
