@@ -10,7 +10,6 @@ import io.holdfast.lock.spring.internal.settings.ConditionalOnSwitch;
 import io.holdfast.lock.spring.internal.settings.EarlyContext;
 import io.holdfast.lock.spring.internal.settings.Switch;
 import org.springframework.beans.factory.config.BeanDefinition;
-import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
@@ -84,7 +83,9 @@ public class LockAnnotationAutoConfiguration {
   }
 
   @Bean
-  DistributedJobs holdfastJobs(ConfigurableListableBeanFactory beans) {
-    return new DistributedJobs(beans);
+  static DistributedJobs holdfastJobs(EarlyContext early) {
+    DistributedJobs jobs = new DistributedJobs(early.context().getBeanFactory());
+    early.context().addApplicationListener(jobs.listener());
+    return jobs;
   }
 }

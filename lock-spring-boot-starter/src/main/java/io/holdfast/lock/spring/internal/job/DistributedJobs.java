@@ -49,7 +49,7 @@ import org.springframework.scheduling.config.ScheduledTaskRegistrar;
  * startup or when their bean is created, connects them with Spring's scheduler, and reports their
  * last runs. An application without jobs keeps its scheduler untouched. Thread-safe.
  */
-public final class DistributedJobs implements SchedulingConfigurer, SmartApplicationListener {
+public final class DistributedJobs implements SchedulingConfigurer {
 
   private static final Logger LOG = LoggerFactory.getLogger(DistributedJob.class.getName());
 
@@ -257,14 +257,27 @@ public final class DistributedJobs implements SchedulingConfigurer, SmartApplica
     }
   }
 
-  @Override
-  public boolean supportsEventType(Class<? extends ApplicationEvent> type) {
-    return ApplicationContextEvent.class.isAssignableFrom(type)
-        || AvailabilityChangeEvent.class.isAssignableFrom(type);
+  /**
+   * Returns the listener for the events of the context. The listener must not be a bean: Spring
+   * would create it for an event of any type, and a thread that publishes an event during the
+   * startup would deadlock with an init method that waits for that thread.
+   */
+  public SmartApplicationListener listener() {
+    return new SmartApplicationListener() {
+      @Override
+      public boolean supportsEventType(Class<? extends ApplicationEvent> type) {
+        return ApplicationContextEvent.class.isAssignableFrom(type)
+            || AvailabilityChangeEvent.class.isAssignableFrom(type);
+      }
+
+      @Override
+      public void onApplicationEvent(ApplicationEvent event) {
+        onEvent(event);
+      }
+    };
   }
 
-  @Override
-  public void onApplicationEvent(ApplicationEvent event) {
+  private void onEvent(ApplicationEvent event) {
     if (!isOwnContext(event.getSource())) {
       return;
     }
