@@ -79,8 +79,17 @@ import org.springframework.core.annotation.AliasFor;
  *       repeatIfCutOff}.
  * </ul>
  *
- * <p>A job that is a method of a {@code SchedulingConfigurer} and has no enabled schedule gets a
- * warning.
+ * <p>These jobs get a warning:
+ *
+ * <ul>
+ *   <li>The job is a method of a {@code SchedulingConfigurer}, and has no enabled schedule.
+ *   <li>The cron expression has a random value, such as {@code ${random.int[0,59]}}, so that each
+ *       instance runs the job at a time of its own. The expression is resolved several times to
+ *       find out. A random value that a bean has stored is not detected.
+ *   <li>The period is over ten years, or is {@code Integer.MAX_VALUE} milliseconds, and the method
+ *       is no event listener. Such a job does not run at each start. For that, write {@code cron =
+ *       "-"}, and make the method a listener for {@code ApplicationReadyEvent}.
+ * </ul>
  *
  * <h2>Results</h2>
  *
@@ -119,6 +128,10 @@ import org.springframework.core.annotation.AliasFor;
  * call by a twentieth of the period, and at most 5 seconds, so that a healthy instance takes over.
  * With {@code cron}, a healthy instance may not take over if its clock is late by more than that
  * delay.
+ *
+ * <p>If advice retries the job, exclude {@code LockException} and {@code
+ * StaleFencingTokenException} from the retries. Otherwise a run that has lost its lease, for
+ * example at {@link #maxHold()}, runs again although it has completed.
  *
  * <p>When Redis becomes unavailable, only the first call blocks the scheduler's thread, for one
  * request timeout. Redis can lose the job's record in a restart without persistence, an eviction or

@@ -143,6 +143,9 @@ public final class DistributedJobs implements SchedulingConfigurer {
     if (known == null && !JobSchedule.isEnabledIn(beans)) {
       LOG.warn("Job '{}' never runs, because @EnableScheduling is missing", name);
     }
+    if (known == null && job.isEnabled()) {
+      ScheduleCheck.run(job, schedules, new EmbeddedValueResolver(beans));
+    }
     if (known == null
         && !job.isEnabled()
         && SchedulingConfigurer.class.isAssignableFrom(operation.method().type())) {

@@ -1,0 +1,54 @@
+package io.holdfast.lock.spring.internal.job;
+
+import io.holdfast.lock.spring.DistributedJob;
+import io.holdfast.lock.spring.internal.job.JobSchedule.Interval;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.context.event.EventListener;
+import org.springframework.core.annotation.AnnotatedElementUtils;
+import org.springframework.scheduling.annotation.Scheduled;
+import org.springframework.util.StringValueResolver;
+
+/** Warns of schedules that work on one instance, but not for a job that instances share. */
+final class ScheduleCheck {
+
+  private static final Logger LOG = LoggerFactory.getLogger(DistributedJob.class.getName());
+
+  /** Misses a random choice between two values in one of 500 starts. */
+  private static final int SAMPLES = 10;
+
+  /** Longer periods mean "once", as does {@code Integer.MAX_VALUE} milliseconds, or 25 days. */
+  private static final Duration LONGEST_PERIOD = Duration.ofDays(3_650);
+
+  private ScheduleCheck() {}
+
+  static void run(Job job, List<JobSchedule> schedules, StringValueResolver values) {
+    for (Scheduled each : job.method().schedules()) {
+      Stream<String> samples = Stream.generate(() -> JobSchedule.resolve(each.cron(), values));
+      if (samples.limit(SAMPLES).distinct().count() > 1) {
+        LOG.warn(
+            "Job '{}' will run on every instance, because its cron \"{}\" has a different value"
+                + " each time. Replace the random value with one that all instances share",
+            job.name(),
+            each.cron());
+      }
+    }
+    if (schedules.stream().anyMatch(ScheduleCheck::meansOnce)
+        && !AnnotatedElementUtils.hasAnnotation(job.method().method(), EventListener.class)) {
+      LOG.warn(
+          "Job '{}' runs at its first deployment, but not at each start, because its very long"
+              + " period counts from the last run of any instance. Replace that schedule with"
+              + " @Scheduled(cron = \"-\"), and add @EventListener(ApplicationReadyEvent.class)",
+          job.name());
+    }
+  }
+
+  private static boolean meansOnce(JobSchedule schedule) {
+    return schedule instanceof Interval interval
+        && (interval.period().compareTo(LONGEST_PERIOD) > 0
+            || interval.period().toMillis() == Integer.MAX_VALUE);
+  }
+}
