@@ -1,0 +1,186 @@
+package io.holdfast.lock.spring.internal.call;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.springframework.transaction.TransactionDefinition.PROPAGATION_REQUIRES_NEW;
+
+import io.holdfast.lock.LockClient;
+import io.holdfast.lock.LockOptions;
+import io.holdfast.lock.engine.DefaultLockClient;
+import io.holdfast.lock.spring.ActiveCalls;
+import io.holdfast.lock.spring.InsideTransaction;
+import io.holdfast.lock.spring.LockAdvisor;
+import io.holdfast.lock.spring.LockSettings;
+import io.holdfast.lock.testkit.MemoryBackend;
+import io.holdfast.lock.testkit.VirtualRuntime;
+import java.io.Serial;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.springframework.aop.framework.ProxyFactory;
+import org.springframework.beans.factory.support.DefaultListableBeanFactory;
+import org.springframework.transaction.TransactionDefinition;
+import org.springframework.transaction.TransactionManager;
+import org.springframework.transaction.annotation.AnnotationTransactionAttributeSource;
+import org.springframework.transaction.interceptor.TransactionInterceptor;
+import org.springframework.transaction.support.AbstractPlatformTransactionManager;
+import org.springframework.transaction.support.DefaultTransactionStatus;
+import org.springframework.transaction.support.TransactionTemplate;
+
+/**
+ * Locked methods without an application, on one thread and in virtual time. No call waits for a
+ * lock, and leases are renewed for ever, so that an expiry cannot pass for a release.
+ */
+abstract class CallFixture {
+
+  static final Runnable NOTHING = () -> {};
+  static final Runnable FAILING =
+      () -> {
+        throw new IllegalArgumentException("planned");
+      };
+
+  /** Transactions without a database, which record how they end. */
+  final class Manager extends AbstractPlatformTransactionManager {
+    @Serial private static final long serialVersionUID = 1;
+
+    private boolean isOpen;
+
+    @Override
+    protected Object doGetTransaction() {
+      return this;
+    }
+
+    @Override
+    protected boolean isExistingTransaction(Object transaction) {
+      return isOpen;
+    }
+
+    @Override
+    protected void doBegin(Object transaction, TransactionDefinition definition) {
+      isOpen = true;
+    }
+
+    @Override
+    protected Object doSuspend(Object transaction) {
+      isOpen = false;
+      return this;
+    }
+
+    @Override
+    protected void doResume(Object transaction, Object suspended) {
+      isOpen = true;
+    }
+
+    @Override
+    protected void doCommit(DefaultTransactionStatus status) {
+      duringCommit.run();
+      ends.add("commit " + held());
+    }
+
+    @Override
+    protected void doRollback(DefaultTransactionStatus status) {
+      ends.add("rollback " + held());
+    }
+
+    @Override
+    protected void doSetRollbackOnly(DefaultTransactionStatus status) {}
+
+    @Override
+    protected void doCleanupAfterCompletion(Object transaction) {
+      isOpen = false;
+    }
+  }
+
+  final VirtualRuntime time = new VirtualRuntime();
+  final MemoryBackend.Store store = new MemoryBackend.Store(time);
+  final MemoryBackend backend = new MemoryBackend(store);
+  final ActiveCalls calls = new ActiveCalls();
+  final DefaultListableBeanFactory beans = new DefaultListableBeanFactory();
+  final Manager manager = new Manager();
+
+  /** Each commit and rollback, with the locks that were held at that moment. */
+  final List<String> ends = new ArrayList<>();
+
+  InsideTransaction policy = InsideTransaction.RELEASE_AFTER_COMPLETION;
+  Runnable duringCommit = NOTHING;
+
+  private final LockOptions options = LockOptions.builder().waitTime(Duration.ZERO).build();
+  private final LockClient client = DefaultLockClient.create(backend, options, time);
+
+  /** The client named "other", which has its own server. */
+  final LockClient otherClient =
+      DefaultLockClient.create(new MemoryBackend(new MemoryBackend.Store(time)), options, time);
+
+  /** Returns the proxy of a bean, with its locks outside its transactions. */
+  <T> T proxy(T bean) {
+    LockSettings settings =
+        new LockSettings() {
+          @Override
+          public LockClient client(String beanName) {
+            return beanName.isEmpty() ? client : otherClient;
+          }
+
+          @Override
+          public LockOptions defaults() {
+            return options;
+          }
+
+          @Override
+          public InsideTransaction insideTransaction() {
+            return policy;
+          }
+        };
+    ProxyFactory factory = new ProxyFactory(bean);
+    factory.addAdvisor(new LockAdvisor(beans, settings, calls));
+    factory.addAdvice(
+        new TransactionInterceptor(
+            (TransactionManager) manager, new AnnotationTransactionAttributeSource()));
+    @SuppressWarnings("unchecked") // The proxy is a subclass.
+    T proxy = (T) factory.getProxy();
+    return proxy;
+  }
+
+  /** Returns the letters of those of the mutexes lock:a, lock:b and lock:c that are held. */
+  String held() {
+    return String.join("", List.of("a", "b", "c").stream().filter(this::isHeld).toList());
+  }
+
+  private boolean isHeld(String key) {
+    return store.isHeld("lock:" + key);
+  }
+
+  /** Returns a body that asserts which mutexes are held. */
+  Runnable holds(String keys) {
+    return () -> assertThat(held()).isEqualTo(keys);
+  }
+
+  /** Deletes a mutex, and returns when its holder has noticed that. */
+  void lose(String key) {
+    store.delete("lock:" + key);
+    time.advance(options.leaseTime());
+  }
+
+  void assertAllReleased() {
+    assertThat(store.isAnythingHeld()).isFalse();
+    assertThat(calls.count()).isZero();
+  }
+
+  /** Runs the steps in a new transaction. */
+  void inTransaction(Runnable... steps) {
+    with(PROPAGATION_REQUIRES_NEW, steps);
+  }
+
+  void with(int propagation, Runnable... steps) {
+    TransactionTemplate template = new TransactionTemplate(manager);
+    template.setPropagationBehavior(propagation);
+    template.executeWithoutResult(status -> all(steps).run());
+  }
+
+  static Runnable all(Runnable... steps) {
+    return () -> List.of(steps).forEach(Runnable::run);
+  }
+
+  /** Returns the letters as the keys of a call. */
+  static List<String> keys(String letters) {
+    return letters.chars().mapToObj(Character::toString).toList();
+  }
+}

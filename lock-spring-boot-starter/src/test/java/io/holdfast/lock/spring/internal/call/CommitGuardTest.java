@@ -1,0 +1,176 @@
+package io.holdfast.lock.spring.internal.call;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
+
+import io.holdfast.lock.LeaseLostException;
+import io.holdfast.lock.spring.DistributedLock;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.transaction.PlatformTransactionManager;
+import org.springframework.transaction.TransactionSystemException;
+import org.springframework.transaction.annotation.Propagation;
+import org.springframework.transaction.annotation.Transactional;
+import org.springframework.transaction.interceptor.TransactionInterceptor;
+import org.springframework.transaction.support.TransactionTemplate;
+
+/** What a known loss does to the transactions and the result of a call with failOnLoss. */
+class CommitGuardTest extends CallFixture {
+
+  static class Methods {
+    @DistributedLock(name = "lock", key = "#{#keys}", failOnLoss = true)
+    public void guarded(List<String> keys, Runnable body) {
+      body.run();
+    }
+
+    @DistributedLock(name = "lock", key = "#{#keys}")
+    public void plain(List<String> keys, Runnable body) {
+      body.run();
+    }
+
+    @DistributedLock(name = "lock:a", failOnLoss = true)
+    @Transactional(propagation = Propagation.REQUIRES_NEW)
+    public void inOwnTransaction() {}
+  }
+
+  private record WithManager(PlatformTransactionManager manager) {}
+
+  private record WithTemplate(TransactionTemplate template) {}
+
+  private final Methods methods = proxy(new Methods());
+  private final Runnable loss = () -> lose("a");
+
+  CommitGuardTest() {
+    GuardedManagers.add(manager);
+  }
+
+  private Runnable guarded(String keys, Runnable... steps) {
+    return () -> methods.guarded(keys(keys), all(steps));
+  }
+
+  private Runnable plain(String keys, Runnable... steps) {
+    return () -> methods.plain(keys(keys), all(steps));
+  }
+
+  private Runnable writing(Runnable... steps) {
+    return () -> inTransaction(steps);
+  }
+
+  private Runnable readOnly(Runnable... steps) {
+    TransactionTemplate template = new TransactionTemplate(manager);
+    template.setReadOnly(true);
+    return () -> template.executeWithoutResult(status -> all(steps).run());
+  }
+
+  private static void assertLost(Runnable call) {
+    assertThatThrownBy(call::run).isInstanceOf(LeaseLostException.class);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"a", "b"})
+  void loss_ofAnyLeaseOfACall_failsIt(String lost) {
+    assertLost(plain("a", guarded("ab", () -> lose(lost))));
+  }
+
+  @Test
+  void loss_rollsBackATransactionWithinTheCall() {
+    assertLost(guarded("a", writing(loss)));
+
+    assertThat(ends).containsExactly("rollback ");
+  }
+
+  @Test
+  void loss_rollsBackTheTransactionOfANestedCall() {
+    assertLost(guarded("a", plain("b", writing(loss))));
+
+    assertThat(ends).containsExactly("rollback b");
+  }
+
+  @Test
+  void loss_afterTheCall_rollsBackTheTransactionOfTheCaller() {
+    assertLost(writing(guarded("a"), loss));
+
+    assertThat(ends).containsExactly("rollback ");
+  }
+
+  @Test
+  void loss_afterACallWithItsOwnTransaction_leavesTheCallerAlone() {
+    inTransaction(methods::inOwnTransaction, loss);
+
+    assertThat(ends).containsExactly("commit a", "commit ");
+  }
+
+  @Test
+  void loss_withoutTheAttribute_commits() {
+    plain("a", writing(loss)).run();
+
+    assertThat(ends).containsExactly("commit ");
+  }
+
+  /** The caller would repeat work that has been done. */
+  @Test
+  void loss_afterACommit_doesNotFailTheCall() {
+    guarded("a", writing(), loss, readOnly()).run();
+
+    assertThat(ends).containsExactly("commit a", "commit ");
+  }
+
+  @Test
+  void loss_afterACommit_rollsBackTheNextTransaction() {
+    assertLost(guarded("a", writing(), writing(loss)));
+
+    assertThat(ends).containsExactly("commit a", "rollback ");
+  }
+
+  @Test
+  void loss_afterAReadOnlyCommit_failsTheCall() {
+    assertLost(guarded("a", readOnly(), loss));
+  }
+
+  @Test
+  void loss_afterAFailedCommit_failsTheCall() {
+    duringCommit =
+        () -> {
+          throw new TransactionSystemException("planned");
+        };
+
+    assertLost(guarded("a", () -> catchThrowable(writing()::run), loss));
+  }
+
+  /** Read-only is only a hint for many drivers. */
+  @Test
+  void loss_rollsBackAReadOnlyTransaction() {
+    assertLost(guarded("a", readOnly(loss)));
+
+    assertThat(ends).containsExactly("rollback ");
+  }
+
+  @Test
+  void readOnlyTransaction_thatBeginsAfterTheLoss_isRolledBackWithoutAnException() {
+    assertLost(guarded("a", loss, readOnly(), () -> ends.add("goes on")));
+
+    assertThat(ends).containsExactly("rollback ", "goes on");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"template", "interceptor", "manager field", "template field"})
+  void manager_thatIsNoBean_isFoundThrough(String way) {
+    manager.setTransactionExecutionListeners(List.of());
+    TransactionTemplate template = new TransactionTemplate(manager);
+    TransactionInterceptor interceptor = new TransactionInterceptor();
+    interceptor.setTransactionManager(manager);
+    switch (way) {
+      case "template" -> GuardedManagers.add(template);
+      case "interceptor" -> GuardedManagers.add(interceptor);
+      case "manager field" -> GuardedManagers.addFieldsOf(new WithManager(manager));
+      default -> GuardedManagers.addFieldsOf(new WithTemplate(template));
+    }
+
+    assertLost(guarded("a", writing(loss)));
+
+    assertThat(ends).containsExactly("rollback ");
+  }
+}
