@@ -16,6 +16,8 @@ import io.holdfast.lock.spring.coroutines.LazyFlowJob;
 import io.holdfast.lock.spring.coroutines.SuspendingJob;
 import io.holdfast.lock.spring.internal.job.JobReport.Result;
 import java.io.IOException;
+import java.io.Serial;
+import java.lang.reflect.Method;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -23,7 +25,11 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
+import kotlinx.coroutines.flow.Flow;
+import kotlinx.coroutines.reactive.ReactiveFlowKt;
+import kotlinx.coroutines.reactor.ReactorFlowKt;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -31,7 +37,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.junit.platform.commons.util.ExceptionUtils;
 import org.springframework.aop.Advisor;
+import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.aop.support.DefaultPointcutAdvisor;
+import org.springframework.aop.support.NameMatchMethodPointcutAdvisor;
+import org.springframework.aop.support.StaticMethodMatcherPointcutAdvisor;
 import org.springframework.aop.support.annotation.AnnotationMatchingPointcut;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.annotation.Autowired;
@@ -43,6 +52,7 @@ import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.ReactiveTransactionManager;
 import org.springframework.transaction.annotation.EnableTransactionManagement;
 import org.springframework.transaction.annotation.Transactional;
+import org.springframework.transaction.interceptor.TransactionInterceptor;
 import org.springframework.transaction.reactive.TransactionContextManager;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import reactor.core.publisher.Flux;
@@ -115,6 +125,31 @@ class CurrentJobTest extends VirtualJobs {
     }
   }
 
+  /** Is public, unlike its superclass, so the compiler adds a bridge method for the job. */
+  public static class WithBridge extends EagerMono {
+    WithBridge(Supplier<CompletableFuture<?>> work) {
+      super(work);
+    }
+  }
+
+  static class OfFlow {
+    @Scheduled(cron = "0 0 * * * *")
+    @DistributedJob("job")
+    public Flow<String> run() {
+      return ReactiveFlowKt.asFlow(Flux.just("a", "b", "c"));
+    }
+  }
+
+  @Transactional
+  static class TransactionalFlow extends OfFlow {
+    @Override
+    @Scheduled(cron = "0 0 * * * *")
+    @DistributedJob("job")
+    public Flow<String> run() {
+      return super.run();
+    }
+  }
+
   /** Transactions that begin on the test's thread, when the test lets them. */
   @EnableTransactionManagement
   static class ReactiveTransactions {
@@ -150,6 +185,50 @@ class CurrentJobTest extends VirtualJobs {
           new DefaultPointcutAdvisor(
               AnnotationMatchingPointcut.forMethodAnnotation(DistributedJob.class), retry);
       advisor.setOrder(LockAdvisor.DEFAULT_ORDER + 1);
+      return advisor;
+    }
+  }
+
+  /** Advice inside the lock for the methods of one class. The invocation hides a bridge method. */
+  @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
+  static class AdviceOfWithBridge extends StaticMethodMatcherPointcutAdvisor {
+    @Serial private static final long serialVersionUID = 1;
+
+    final AtomicInteger calls = new AtomicInteger();
+
+    AdviceOfWithBridge() {
+      MethodInterceptor counter =
+          call -> {
+            calls.incrementAndGet();
+            return call.proceed();
+          };
+      setAdvice(counter);
+    }
+
+    @Override
+    public boolean matches(Method method, Class<?> type) {
+      return method.getDeclaringClass() == WithBridge.class;
+    }
+  }
+
+  /** Advice outside the lock that sees the elements, which the scheduler ignores. */
+  static class Elements {
+    final CompletableFuture<List<Object>> end = new CompletableFuture<>();
+    private final List<Object> seen = new CopyOnWriteArrayList<>();
+
+    @Bean
+    @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
+    Advisor collector() {
+      MethodInterceptor collector =
+          call -> {
+            Flux<?> elements = ReactorFlowKt.asFlux((Flow<?>) call.proceed());
+            return ReactiveFlowKt.asFlow(
+                elements.doOnNext(seen::add).doFinally(signal -> end.complete(seen)));
+          };
+      var advisor = new NameMatchMethodPointcutAdvisor(collector);
+      advisor.setClassFilter(OfFlow.class::isAssignableFrom);
+      advisor.setMappedName("run");
+      advisor.setOrder(LockAdvisor.DEFAULT_ORDER - 1);
       return advisor;
     }
   }
@@ -230,6 +309,43 @@ class CurrentJobTest extends VirtualJobs {
 
     awaitResult(instance, Result.SUCCEEDED);
     assertThat(seen).containsExactly(Optional.of(nextHour));
+  }
+
+  @Test
+  void scheduledTime_inAStepBehindAnOpaqueProxy_isTheTimeOfTheRun() {
+    var instance = start(List.of(EagerMono.class, ReactiveTransactions.class), Duration.ZERO);
+    ProxyFactory factory = new ProxyFactory(new WithTransactionalStep(work));
+    factory.setOpaque(true);
+    factory.addAdvisor(instance.getBean(LockAdvisor.class));
+    factory.addAdvice(instance.getBean(TransactionInterceptor.class));
+    WithTransactionalStep opaque = (WithTransactionalStep) factory.getProxy();
+    work.once(() -> opaque.step().subscribe());
+
+    time.advance(HOUR);
+    instance.getBean(ReactiveTransactions.class).beginWhenWaiting(1);
+
+    assertThat(seen).containsExactly(Optional.of(nextHour), Optional.of(nextHour));
+  }
+
+  @Test
+  void scheduledRun_ofABridgeMethod_keepsTheAdviceInsideTheLock() {
+    var instance = start(List.of(WithBridge.class, AdviceOfWithBridge.class), Duration.ZERO);
+
+    time.advance(HOUR);
+
+    assertThat(seen).containsExactly(Optional.of(nextHour));
+    assertThat(instance.getBean(AdviceOfWithBridge.class).calls).hasValue(1);
+  }
+
+  @ParameterizedTest
+  @ValueSource(classes = {OfFlow.class, TransactionalFlow.class})
+  void scheduledRun_ofAFlow_emitsEachElement(Class<?> job) {
+    var instance = start(List.of(job, ReactiveTransactions.class, Elements.class), Duration.ZERO);
+    instance.getBean(ReactiveTransactions.class).begin.tryEmitEmpty().orThrow();
+
+    time.advance(HOUR);
+
+    assertThat(instance.getBean(Elements.class).end.join()).containsExactly("a", "b", "c");
   }
 
   @Test
