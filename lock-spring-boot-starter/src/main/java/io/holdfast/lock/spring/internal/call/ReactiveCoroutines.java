@@ -72,7 +72,15 @@ final class ReactiveCoroutines {
       // The job goes on when the coroutine that awaits it is cancelled.
       add(job, () -> true, work);
     }
-    return result instanceof Flow<?> flow ? FlowKt.flowOn(flow, new JobWatch(work)) : result;
+    return result instanceof Flow<?> flow ? watchFlow(flow, work) : result;
+  }
+
+  /**
+   * Keeps flowOn from fusing with the flow of a publisher, which would drop elements on failure.
+   */
+  private static <T> Flow<T> watchFlow(Flow<T> flow, ReactiveWork work) {
+    Flow<T> plain = flow::collect;
+    return FlowKt.flowOn(plain, new JobWatch(work));
   }
 
   /**

@@ -7,19 +7,33 @@ import io.holdfast.lock.Lease;
 import io.holdfast.lock.LockAdmin;
 import io.holdfast.lock.LockClient;
 import io.holdfast.lock.spring.ActiveCalls;
+import io.holdfast.lock.spring.DistributedLock;
 import io.holdfast.lock.spring.core.LockFixture;
 import io.holdfast.lock.spring.coroutines.Calls;
 import io.holdfast.lock.spring.coroutines.Suspending;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import kotlinx.coroutines.flow.Flow;
+import kotlinx.coroutines.reactive.ReactiveFlowKt;
+import kotlinx.coroutines.reactor.ReactorFlowKt;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import reactor.core.publisher.Flux;
 
 /** Kotlin suspend functions and flows. */
 @Tag("ci")
 class SuspendingFunctionTest extends LockFixture {
+
+  /** Creates its flow from a publisher, as Spring Data does. */
+  static class Rows {
+    @DistributedLock("rows")
+    public Flow<String> twoAndAFailure() {
+      return ReactiveFlowKt.asFlow(
+          Flux.just("a", "b").concatWith(Flux.error(new IllegalStateException("planned"))));
+    }
+  }
 
   private static void call(Consumer<Calls> what) {
     application()
@@ -101,6 +115,19 @@ class SuspendingFunctionTest extends LockFixture {
           assertThat(result.join()).containsExactly("a");
           assertThat(isFree("flow")).isTrue();
         });
+  }
+
+  @Test
+  void flow_ofAPublisherThatFails_emitsTheElementsBeforeTheFailure() {
+    application()
+        .withBean(Rows.class)
+        .run(
+            context -> {
+              Flux<String> rows =
+                  ReactorFlowKt.asFlux(context.getBean(Rows.class).twoAndAFailure());
+              assertThat(rows.onErrorReturn("failure").collectList().block())
+                  .containsExactly("a", "b", "failure");
+            });
   }
 
   @Test
