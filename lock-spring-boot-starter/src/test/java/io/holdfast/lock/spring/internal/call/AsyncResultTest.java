@@ -5,22 +5,23 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.holdfast.lock.LeaseLostException;
 import io.holdfast.lock.LockTimeoutException;
+import io.holdfast.lock.LockUnavailableException;
 import io.holdfast.lock.spring.DistributedLock;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.atomic.AtomicReference;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import reactor.core.Disposable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
-import reactor.core.scheduler.Scheduler;
-import reactor.core.scheduler.Schedulers;
+import reactor.core.publisher.Sinks;
 import reactor.util.context.ContextView;
 
 /** How long a call holds its locks if the method returns a future or a publisher. */
@@ -54,6 +55,17 @@ class AsyncResultTest extends CallFixture {
       return work.flux();
     }
 
+    @DistributedLock(name = "lock:a", interruptOnLoss = true)
+    public CompletableFuture<String> interruptedFuture() {
+      return new CompletableFuture<>();
+    }
+
+    @DistributedLock(name = "lock:a", interruptOnLoss = true, waitTime = "1h")
+    public Mono<String> waiting(Runnable method, Mono<String> work) {
+      method.run();
+      return work;
+    }
+
     @DistributedLock(name = "lock:a")
     public Object undeclared(Object result) {
       return result;
@@ -62,23 +74,6 @@ class AsyncResultTest extends CallFixture {
 
   private final Methods methods = proxy(new Methods());
   private final CompletableFuture<String> work = new CompletableFuture<>();
-
-  /** A reactive call changes its thread after an acquisition. */
-  @BeforeEach
-  void stayOnThisThread() {
-    Schedulers.setFactory(
-        new Schedulers.Factory() {
-          @Override
-          public Scheduler newBoundedElastic(int threads, int tasks, ThreadFactory any, int ttl) {
-            return Schedulers.fromExecutor(Runnable::run);
-          }
-        });
-  }
-
-  @AfterEach
-  void restoreThreads() {
-    Schedulers.resetFactory();
-  }
 
   private CompletableFuture<String> start(Result result, String keys) {
     Mono<String> mono = Mono.fromFuture(work, /* suppressCancel= */ true);
@@ -185,27 +180,93 @@ class AsyncResultTest extends CallFixture {
     assertFailed(call, LeaseLostException.class);
   }
 
+  @Test
+  void interruptOnLoss_failsAFutureAndAMono() {
+    CompletableFuture<String> future = methods.interruptedFuture();
+    lose("a");
+    CompletableFuture<String> mono = methods.waiting(NOTHING, Mono.never()).toFuture();
+    lose("a");
+
+    assertFailed(future, LeaseLostException.class);
+    assertFailed(mono, LeaseLostException.class);
+  }
+
+  @Test
+  void loss_whileTheSecondCallOfALeaseStarts_cancelsIt() {
+    Mono<String> first = methods.waiting(NOTHING, Mono.empty());
+    Mono<String> second = methods.waiting(() -> lose("a"), Mono.never());
+
+    methods.blocking(
+        keys("a"), () -> assertFailed(first.then(second).toFuture(), LeaseLostException.class));
+  }
+
+  @Test
+  void cancellation_whileTheCallWaits_leavesTheQueue() {
+    store.takeOver("lock:a");
+    Disposable call = methods.waiting(FAILING, Mono.never()).subscribe();
+    assertThat(store.waiting()).isOne();
+
+    call.dispose();
+
+    assertThat(store.waiting()).isZero();
+    assertThat(calls.count()).isZero();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void cancellation_whileCodeOfTheCallBlocks_keepsTheLockUntilThatReturns(boolean isInMethod) {
+    Sinks.Empty<String> timeout = Sinks.empty();
+    List<String> seen = new ArrayList<>();
+    Runnable code = all(elsewhere(timeout::tryEmitEmpty), () -> seen.add(held()));
+
+    methods
+        .waiting(isInMethod ? code : NOTHING, Mono.fromRunnable(isInMethod ? NOTHING : code))
+        .takeUntilOther(timeout.asMono())
+        .subscribe();
+
+    assertThat(seen).containsExactly("a");
+    assertAllReleased();
+  }
+
+  @Test
+  void cancelledRunOfAJob_isRecordedAsFailed_beforeTheLockIsReleased() {
+    List<Throwable> failures = new ArrayList<>();
+    CallLease.RunEnd record =
+        failure -> {
+          failures.add(failure);
+          return work;
+        };
+    Runnable beginRun = () -> CallLease.current().beginJobRun(null, record);
+
+    methods.waiting(beginRun, Mono.never()).subscribe().dispose();
+
+    assertThat(failures).singleElement().isInstanceOf(CancellationException.class);
+    assertThat(held()).isEqualTo("a");
+    work.complete("recorded");
+    assertAllReleased();
+  }
+
+  @Test
+  void shutdown_failsAWaitingCall() {
+    store.takeOver("lock:a");
+    CompletableFuture<String> call = methods.waiting(FAILING, Mono.never()).toFuture();
+
+    calls.stopWaiting();
+
+    assertFailed(call, LockUnavailableException.class);
+  }
+
   /** A context can outlast its call, as in a cached publisher. */
   @Test
   void call_inTheContextOfACallThatHasEnded_acquiresTheLockAgain() {
     AtomicReference<ContextView> ended = new AtomicReference<>();
-    methods
-        .mono(
-            keys("a"),
-            Mono.<String>empty()
-                .transformDeferredContextual(
-                    (empty, context) -> {
-                      ended.set(context);
-                      return empty;
-                    }))
-        .block();
+    Mono<ContextView> context = Mono.deferContextual(Mono::just);
+    methods.mono(keys("a"), context.doOnNext(ended::set).thenReturn("done")).block();
 
-    assertThat(
-            methods
-                .mono(keys("a"), Mono.fromSupplier(this::held))
-                .contextWrite(ended.get())
-                .block())
-        .isEqualTo("a");
+    Mono<String> call = methods.mono(keys("a"), Mono.fromSupplier(this::held));
+
+    assertThat(call.contextWrite(ended.get()).repeat(1).collectList().block())
+        .containsExactly("a", "a");
     assertAllReleased();
   }
 

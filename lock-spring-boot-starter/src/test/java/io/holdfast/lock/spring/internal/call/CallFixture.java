@@ -16,8 +16,13 @@ import java.io.Serial;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ThreadFactory;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.beans.factory.support.DefaultListableBeanFactory;
+import org.springframework.transaction.SavepointManager;
 import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.TransactionManager;
 import org.springframework.transaction.annotation.AnnotationTransactionAttributeSource;
@@ -25,6 +30,8 @@ import org.springframework.transaction.interceptor.TransactionInterceptor;
 import org.springframework.transaction.support.AbstractPlatformTransactionManager;
 import org.springframework.transaction.support.DefaultTransactionStatus;
 import org.springframework.transaction.support.TransactionTemplate;
+import reactor.core.scheduler.Scheduler;
+import reactor.core.scheduler.Schedulers;
 
 /**
  * Locked methods without an application, on one thread and in virtual time. No call waits for a
@@ -38,15 +45,32 @@ abstract class CallFixture {
         throw new IllegalArgumentException("planned");
       };
 
+  private static final class Savepoints implements SavepointManager {
+    @Override
+    public Object createSavepoint() {
+      return this;
+    }
+
+    @Override
+    public void rollbackToSavepoint(Object savepoint) {}
+
+    @Override
+    public void releaseSavepoint(Object savepoint) {}
+  }
+
   /** Transactions without a database, which record how they end. */
   final class Manager extends AbstractPlatformTransactionManager {
     @Serial private static final long serialVersionUID = 1;
 
     private boolean isOpen;
 
+    Manager() {
+      setNestedTransactionAllowed(true);
+    }
+
     @Override
     protected Object doGetTransaction() {
-      return this;
+      return new Savepoints();
     }
 
     @Override
@@ -110,8 +134,29 @@ abstract class CallFixture {
   final LockClient otherClient =
       DefaultLockClient.create(new MemoryBackend(new MemoryBackend.Store(time)), options, time);
 
-  /** Returns the proxy of a bean, with its locks outside its transactions. */
+  /** A reactive call changes its thread after an acquisition. */
+  @BeforeEach
+  void stayOnThisThread() {
+    Schedulers.setFactory(
+        new Schedulers.Factory() {
+          @Override
+          public Scheduler newBoundedElastic(int threads, int tasks, ThreadFactory any, int ttl) {
+            return Schedulers.fromExecutor(Runnable::run);
+          }
+        });
+  }
+
+  @AfterEach
+  void restoreThreads() {
+    Schedulers.resetFactory();
+  }
+
   <T> T proxy(T bean) {
+    return proxy(bean, manager);
+  }
+
+  /** Returns the proxy of a bean, with its locks outside its transactions. */
+  <T> T proxy(T bean, TransactionManager transactions) {
     LockSettings settings =
         new LockSettings() {
           @Override
@@ -132,8 +177,7 @@ abstract class CallFixture {
     ProxyFactory factory = new ProxyFactory(bean);
     factory.addAdvisor(new LockAdvisor(beans, settings, calls));
     factory.addAdvice(
-        new TransactionInterceptor(
-            (TransactionManager) manager, new AnnotationTransactionAttributeSource()));
+        new TransactionInterceptor(transactions, new AnnotationTransactionAttributeSource()));
     @SuppressWarnings("unchecked") // The proxy is a subclass.
     T proxy = (T) factory.getProxy();
     return proxy;
@@ -177,6 +221,11 @@ abstract class CallFixture {
 
   static Runnable all(Runnable... steps) {
     return () -> List.of(steps).forEach(Runnable::run);
+  }
+
+  /** Returns a step that waits for a call of another thread, which shares nothing. */
+  static Runnable elsewhere(Runnable call) {
+    return () -> CompletableFuture.runAsync(call, task -> new Thread(task).start()).join();
   }
 
   /** Returns the letters as the keys of a call. */

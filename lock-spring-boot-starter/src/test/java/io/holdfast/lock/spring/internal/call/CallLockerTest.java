@@ -14,7 +14,6 @@ import io.holdfast.lock.spring.LockKind;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -64,11 +63,6 @@ class CallLockerTest extends CallFixture {
       case WRITE -> () -> methods.write(keys(keys), body);
       case PERMIT -> () -> methods.permit(keys(keys), body);
     };
-  }
-
-  /** Returns a step that waits for a call of another thread, which shares nothing. */
-  private static Runnable elsewhere(Runnable call) {
-    return () -> CompletableFuture.runAsync(call, task -> new Thread(task).start()).join();
   }
 
   @Test

@@ -3,6 +3,7 @@ package io.holdfast.lock.spring.internal.call;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
+import static org.springframework.transaction.TransactionDefinition.PROPAGATION_NESTED;
 
 import io.holdfast.lock.LeaseLostException;
 import io.holdfast.lock.spring.DistributedLock;
@@ -128,6 +129,13 @@ class CommitGuardTest extends CallFixture {
   @Test
   void loss_afterAReadOnlyCommit_failsTheCall() {
     assertLost(guarded("a", readOnly(), loss));
+  }
+
+  @Test
+  void loss_afterTheReleaseOfASavepoint_failsTheCall() {
+    Runnable call = guarded("a", () -> with(PROPAGATION_NESTED), loss);
+
+    assertLost(writing(call, FAILING));
   }
 
   @Test

@@ -6,6 +6,7 @@ import static org.springframework.transaction.TransactionDefinition.PROPAGATION_
 
 import io.holdfast.lock.spring.DistributedLock;
 import io.holdfast.lock.spring.InsideTransaction;
+import io.holdfast.lock.spring.internal.transaction.TransactionRecord;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -118,5 +119,21 @@ class KeptLeasesTest extends CallFixture {
     inTransaction(mutex("a"));
 
     assertThat(ends).containsExactly("commit ");
+  }
+
+  /** The checks for mistakes refuse a commit in this way. */
+  @Test
+  void partOfTheRecord_thatThrowsBeforeTheCommit_rollsBackUnderTheLock() {
+    class Refusal implements TransactionRecord.Part {
+      @Override
+      public void beforeCommit() {
+        FAILING.run();
+      }
+    }
+    Runnable refusal = () -> TransactionRecord.current().part(Refusal.class, Refusal::new);
+
+    assertThatThrownBy(() -> inTransaction(mutex("a"), refusal)).hasMessage("planned");
+
+    assertThat(ends).containsExactly("rollback a");
   }
 }

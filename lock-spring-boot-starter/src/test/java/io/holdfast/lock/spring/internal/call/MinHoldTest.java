@@ -7,12 +7,15 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import io.holdfast.lock.LockTimeoutException;
 import io.holdfast.lock.spring.DistributedLock;
 import java.time.Duration;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.transaction.TransactionSystemException;
 import org.springframework.transaction.annotation.Propagation;
 import org.springframework.transaction.annotation.Transactional;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
 
 /** For whom a lock with a minimum hold time stays held after its call. */
 class MinHoldTest extends CallFixture {
@@ -32,6 +35,16 @@ class MinHoldTest extends CallFixture {
     @DistributedLock(name = "lock:a", minHold = "1h", releaseOnException = true)
     @Transactional
     public void joins() {}
+
+    @DistributedLock(name = "lock:a", minHold = "1h")
+    public Mono<String> mono(Supplier<Mono<String>> method) {
+      return method.get();
+    }
+
+    @DistributedLock(name = "lock:a", minHold = "1h", releaseOnException = true)
+    public Flux<String> failingFlux() {
+      return Flux.error(new IllegalStateException("planned"));
+    }
   }
 
   private final Methods methods = proxy(new Methods());
@@ -55,9 +68,22 @@ class MinHoldTest extends CallFixture {
   @Test
   void failedCall_keepsTheLock_butCanBeRepeated() {
     assertThatThrownBy(() -> methods.keeps(FAILING)).hasMessage("planned");
+    assertThatThrownBy(() -> methods.keeps(FAILING)).hasMessage("planned");
     assertThat(held()).isEqualTo("a");
 
     methods.keeps(NOTHING);
+
+    assertKeptFromEveryone();
+  }
+
+  @Test
+  void failedMono_keepsTheLock_butCanBeRepeated() {
+    Mono<String> failure = Mono.error(new IllegalStateException("planned"));
+    assertThatThrownBy(methods.mono(() -> failure)::block).hasMessage("planned");
+    assertThatThrownBy(methods.mono(() -> Mono.just(failure.block()))::block).hasMessage("planned");
+    assertThat(held()).isEqualTo("a");
+
+    assertThat(methods.mono(() -> Mono.just("done")).block()).isEqualTo("done");
 
     assertKeptFromEveryone();
   }
@@ -88,6 +114,13 @@ class MinHoldTest extends CallFixture {
   @Test
   void releaseOnException_afterAnException_freesTheLock() {
     failedCall.run();
+
+    assertAllReleased();
+  }
+
+  @Test
+  void releaseOnException_afterAFailedFlux_freesTheLock() {
+    assertThatThrownBy(methods.failingFlux()::blockLast).hasMessage("planned");
 
     assertAllReleased();
   }
