@@ -78,6 +78,7 @@ final class ReactiveCoroutines {
   /**
    * Keeps flowOn from fusing with the flow of a publisher, which would drop elements on failure.
    */
+  @SuppressWarnings("UnnecessaryMethodReference") // It hides the class of the flow.
   private static <T> Flow<T> watchFlow(Flow<T> flow, ReactiveWork work) {
     Flow<T> plain = flow::collect;
     return FlowKt.flowOn(plain, new JobWatch(work));

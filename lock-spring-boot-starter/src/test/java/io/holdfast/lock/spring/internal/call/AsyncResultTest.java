@@ -7,6 +7,7 @@ import io.holdfast.lock.LeaseLostException;
 import io.holdfast.lock.LockTimeoutException;
 import io.holdfast.lock.LockUnavailableException;
 import io.holdfast.lock.spring.DistributedLock;
+import io.holdfast.lock.testkit.MemoryBackend;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -244,6 +245,42 @@ class AsyncResultTest extends CallFixture {
     assertThat(held()).isEqualTo("a");
     work.complete("recorded");
     assertAllReleased();
+  }
+
+  @Test
+  void cancellation_beforeTheReplyWithTheGrant_releasesIt() {
+    backend.inject(MemoryBackend.Fault.DELAYS_REPLY);
+    methods.mono(keys("a"), Mono.never()).subscribe().dispose();
+    backend.inject(MemoryBackend.Fault.NONE);
+
+    backend.sendDelayedReplies();
+
+    assertAllReleased();
+  }
+
+  @Test
+  void shutdown_waitsForANestedCallThatHasBegunSince() throws InterruptedException {
+    CompletableFuture<Long> activeAtTheEnd = new CompletableFuture<>();
+    Thread shutdown =
+        new Thread(
+            () -> {
+              calls.shut(Duration.ofMinutes(1));
+              activeAtTheEnd.complete(calls.count());
+            });
+    methods.blocking(
+        keys("a"),
+        () -> {
+          shutdown.start();
+          while (shutdown.isAlive() && shutdown.getState() != Thread.State.TIMED_WAITING) {
+            Thread.onSpinWait();
+          }
+          assertThat(start(Result.FUTURE, "b")).isNotDone();
+        });
+
+    shutdown.join(100);
+    work.complete("done");
+
+    assertThat(activeAtTheEnd.join()).isZero();
   }
 
   @Test

@@ -17,21 +17,21 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ThreadFactory;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.beans.factory.support.DefaultListableBeanFactory;
 import org.springframework.transaction.SavepointManager;
 import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.TransactionManager;
 import org.springframework.transaction.annotation.AnnotationTransactionAttributeSource;
+import org.springframework.transaction.interceptor.TransactionAttributeSourceAdvisor;
 import org.springframework.transaction.interceptor.TransactionInterceptor;
 import org.springframework.transaction.support.AbstractPlatformTransactionManager;
 import org.springframework.transaction.support.DefaultTransactionStatus;
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
-import reactor.core.scheduler.Scheduler;
-import reactor.core.scheduler.Schedulers;
+import reactor.test.scheduler.VirtualTimeScheduler;
 
 /**
  * Locked methods without an application, on one thread and in virtual time. No call waits for a
@@ -121,6 +121,9 @@ abstract class CallFixture {
   final DefaultListableBeanFactory beans = new DefaultListableBeanFactory();
   final Manager manager = new Manager();
 
+  /** Replaces all of Reactor's threads and timers. */
+  final VirtualTimeScheduler reactor = VirtualTimeScheduler.getOrSet();
+
   /** Each commit and rollback, with the locks that were held at that moment. */
   final List<String> ends = new ArrayList<>();
 
@@ -134,21 +137,9 @@ abstract class CallFixture {
   final LockClient otherClient =
       DefaultLockClient.create(new MemoryBackend(new MemoryBackend.Store(time)), options, time);
 
-  /** A reactive call changes its thread after an acquisition. */
-  @BeforeEach
-  void stayOnThisThread() {
-    Schedulers.setFactory(
-        new Schedulers.Factory() {
-          @Override
-          public Scheduler newBoundedElastic(int threads, int tasks, ThreadFactory any, int ttl) {
-            return Schedulers.fromExecutor(Runnable::run);
-          }
-        });
-  }
-
   @AfterEach
-  void restoreThreads() {
-    Schedulers.resetFactory();
+  void restoreSchedulers() {
+    VirtualTimeScheduler.reset();
   }
 
   <T> T proxy(T bean) {
@@ -176,8 +167,9 @@ abstract class CallFixture {
         };
     ProxyFactory factory = new ProxyFactory(bean);
     factory.addAdvisor(new LockAdvisor(beans, settings, calls));
-    factory.addAdvice(
-        new TransactionInterceptor(transactions, new AnnotationTransactionAttributeSource()));
+    factory.addAdvisor(
+        new TransactionAttributeSourceAdvisor(
+            new TransactionInterceptor(transactions, new AnnotationTransactionAttributeSource())));
     @SuppressWarnings("unchecked") // The proxy is a subclass.
     T proxy = (T) factory.getProxy();
     return proxy;
@@ -217,6 +209,18 @@ abstract class CallFixture {
     TransactionTemplate template = new TransactionTemplate(manager);
     template.setPropagationBehavior(propagation);
     template.executeWithoutResult(status -> all(steps).run());
+  }
+
+  /** Returns a step that registers a callback with the active transaction. */
+  static Runnable afterCompletion(Runnable action) {
+    return () ->
+        TransactionSynchronizationManager.registerSynchronization(
+            new TransactionSynchronization() {
+              @Override
+              public void afterCompletion(int status) {
+                action.run();
+              }
+            });
   }
 
   static Runnable all(Runnable... steps) {

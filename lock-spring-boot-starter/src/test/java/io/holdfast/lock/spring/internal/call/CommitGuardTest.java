@@ -42,7 +42,6 @@ class CommitGuardTest extends CallFixture {
   private record WithTemplate(TransactionTemplate template) {}
 
   private final Methods methods = proxy(new Methods());
-  private final Runnable loss = () -> lose("a");
 
   CommitGuardTest() {
     GuardedManagers.add(manager);
@@ -54,6 +53,10 @@ class CommitGuardTest extends CallFixture {
 
   private Runnable plain(String keys, Runnable... steps) {
     return () -> methods.plain(keys(keys), all(steps));
+  }
+
+  private Runnable loss(String key) {
+    return () -> lose(key);
   }
 
   private Runnable writing(Runnable... steps) {
@@ -73,40 +76,40 @@ class CommitGuardTest extends CallFixture {
   @ParameterizedTest
   @ValueSource(strings = {"a", "b"})
   void loss_ofAnyLeaseOfACall_failsIt(String lost) {
-    assertLost(plain("a", guarded("ab", () -> lose(lost))));
+    assertLost(plain("a", guarded("ab", loss(lost))));
   }
 
   @Test
   void loss_rollsBackATransactionWithinTheCall() {
-    assertLost(guarded("a", writing(loss)));
+    assertLost(guarded("a", writing(loss("a"))));
 
     assertThat(ends).containsExactly("rollback ");
   }
 
   @Test
   void loss_rollsBackTheTransactionOfANestedCall() {
-    assertLost(guarded("a", plain("b", writing(loss))));
+    assertLost(guarded("a", plain("b", writing(loss("a")))));
 
     assertThat(ends).containsExactly("rollback b");
   }
 
   @Test
   void loss_afterTheCall_rollsBackTheTransactionOfTheCaller() {
-    assertLost(writing(guarded("a"), loss));
+    assertLost(writing(guarded("a"), loss("a")));
 
     assertThat(ends).containsExactly("rollback ");
   }
 
   @Test
   void loss_afterACallWithItsOwnTransaction_leavesTheCallerAlone() {
-    inTransaction(methods::inOwnTransaction, loss);
+    inTransaction(methods::inOwnTransaction, loss("a"));
 
     assertThat(ends).containsExactly("commit a", "commit ");
   }
 
   @Test
   void loss_withoutTheAttribute_commits() {
-    plain("a", writing(loss)).run();
+    plain("a", writing(loss("a"))).run();
 
     assertThat(ends).containsExactly("commit ");
   }
@@ -114,26 +117,26 @@ class CommitGuardTest extends CallFixture {
   /** The caller would repeat work that has been done. */
   @Test
   void loss_afterACommit_doesNotFailTheCall() {
-    guarded("a", writing(), loss, readOnly()).run();
+    guarded("a", writing(), loss("a"), readOnly()).run();
 
     assertThat(ends).containsExactly("commit a", "commit ");
   }
 
   @Test
   void loss_afterACommit_rollsBackTheNextTransaction() {
-    assertLost(guarded("a", writing(), writing(loss)));
+    assertLost(guarded("a", writing(), writing(loss("a"))));
 
     assertThat(ends).containsExactly("commit a", "rollback ");
   }
 
   @Test
   void loss_afterAReadOnlyCommit_failsTheCall() {
-    assertLost(guarded("a", readOnly(), loss));
+    assertLost(guarded("a", readOnly(), loss("a")));
   }
 
   @Test
   void loss_afterTheReleaseOfASavepoint_failsTheCall() {
-    Runnable call = guarded("a", () -> with(PROPAGATION_NESTED), loss);
+    Runnable call = guarded("a", () -> with(PROPAGATION_NESTED), loss("a"));
 
     assertLost(writing(call, FAILING));
   }
@@ -145,20 +148,20 @@ class CommitGuardTest extends CallFixture {
           throw new TransactionSystemException("planned");
         };
 
-    assertLost(guarded("a", () -> catchThrowable(writing()::run), loss));
+    assertLost(guarded("a", () -> catchThrowable(writing()::run), loss("a")));
   }
 
   /** Read-only is only a hint for many drivers. */
   @Test
   void loss_rollsBackAReadOnlyTransaction() {
-    assertLost(guarded("a", readOnly(loss)));
+    assertLost(guarded("a", readOnly(loss("a"))));
 
     assertThat(ends).containsExactly("rollback ");
   }
 
   @Test
   void readOnlyTransaction_thatBeginsAfterTheLoss_isRolledBackWithoutAnException() {
-    assertLost(guarded("a", loss, readOnly(), () -> ends.add("goes on")));
+    assertLost(guarded("a", loss("a"), readOnly(), () -> ends.add("goes on")));
 
     assertThat(ends).containsExactly("rollback ", "goes on");
   }
@@ -177,7 +180,7 @@ class CommitGuardTest extends CallFixture {
       default -> GuardedManagers.addFieldsOf(new WithTemplate(template));
     }
 
-    assertLost(guarded("a", writing(loss)));
+    assertLost(guarded("a", writing(loss("a"))));
 
     assertThat(ends).containsExactly("rollback ");
   }

@@ -11,8 +11,6 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.springframework.transaction.support.TransactionSynchronization;
-import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /** Which leases apply to the statements of a thread, during a fenced call and after it. */
 class InheritedCallsTest extends CallFixture {
@@ -154,19 +152,20 @@ class InheritedCallsTest extends CallFixture {
   }
 
   @Test
+  void callback_afterTheEndOfTheTransaction_hasNoLease() {
+    List<String> seen = new ArrayList<>();
+
+    inTransaction(fenced("a"), afterCompletion(() -> seen.add(applying())), unfenced("b"));
+
+    assertThat(seen).containsExactly("");
+  }
+
+  @Test
   void transactionInACallback_ofACompletedOne_hasItsOwnLease() {
     List<String> seen = new ArrayList<>();
-    TransactionSynchronization callback =
-        new TransactionSynchronization() {
-          @Override
-          public void afterCompletion(int status) {
-            inTransaction(fenced("b"), () -> seen.add(applying()));
-            seen.add(applying());
-          }
-        };
+    Runnable note = () -> seen.add(applying());
 
-    inTransaction(
-        () -> TransactionSynchronizationManager.registerSynchronization(callback), fenced("a"));
+    inTransaction(afterCompletion(all(inner(fenced("b"), note), note)), fenced("a"));
 
     assertThat(seen).containsExactly("ab", "a");
   }

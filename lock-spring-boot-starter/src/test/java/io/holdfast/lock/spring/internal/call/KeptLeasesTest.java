@@ -10,8 +10,6 @@ import io.holdfast.lock.spring.internal.transaction.TransactionRecord;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import org.springframework.transaction.support.TransactionSynchronization;
-import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /** The order of lock and commit, if the caller has begun the transaction. */
 class KeptLeasesTest extends CallFixture {
@@ -27,17 +25,6 @@ class KeptLeasesTest extends CallFixture {
 
   private Runnable mutex(String keys, Runnable... steps) {
     return () -> methods.mutex(keys(keys), all(steps));
-  }
-
-  private static Runnable afterCompletion(Runnable action) {
-    return () ->
-        TransactionSynchronizationManager.registerSynchronization(
-            new TransactionSynchronization() {
-              @Override
-              public void afterCompletion(int status) {
-                action.run();
-              }
-            });
   }
 
   @Test

@@ -48,8 +48,10 @@ class MinHoldTest extends CallFixture {
   }
 
   private final Methods methods = proxy(new Methods());
-  private final Runnable failedCall =
-      () -> assertThatThrownBy(() -> methods.releases(FAILING)).hasMessage("planned");
+
+  private void failedCall() {
+    assertThatThrownBy(() -> methods.releases(FAILING)).hasMessage("planned");
+  }
 
   private void assertKeptFromEveryone() {
     assertThatThrownBy(() -> methods.keeps(NOTHING)).isInstanceOf(LockTimeoutException.class);
@@ -113,7 +115,7 @@ class MinHoldTest extends CallFixture {
 
   @Test
   void releaseOnException_afterAnException_freesTheLock() {
-    failedCall.run();
+    failedCall();
 
     assertAllReleased();
   }
@@ -167,14 +169,14 @@ class MinHoldTest extends CallFixture {
 
   @Test
   void releaseOnException_afterASuccessfulRepetitionInTheTransaction_keepsTheLock() {
-    inTransaction(failedCall, () -> methods.releases(NOTHING));
+    inTransaction(this::failedCall, () -> methods.releases(NOTHING));
 
     assertKeptFromEveryone();
   }
 
   @Test
   void releaseOnException_afterAFailedRepetitionInTheTransaction_freesTheLock() {
-    inTransaction(failedCall, failedCall);
+    inTransaction(this::failedCall, this::failedCall);
 
     assertAllReleased();
   }

@@ -81,6 +81,23 @@ class ReactiveTransactionsTest extends CallFixture {
       return body;
     }
 
+    @DistributedLock(name = "lock:a", leaseTime = "10s")
+    @Transactional
+    public Mono<Void> withShortLease() {
+      return Mono.empty();
+    }
+
+    @DistributedLock(name = "lock:a", leaseTime = "45s")
+    @Transactional
+    public Mono<Void> withLongLease() {
+      return Mono.empty();
+    }
+
+    @DistributedLock("lock:a")
+    public Flux<String> flux(Mono<Void> rest) {
+      return Flux.just("first").concatWith(rest.thenReturn("last"));
+    }
+
     @DistributedLock(name = "lock:a", kind = LockKind.READ)
     public Mono<Void> read(Mono<Void> body) {
       return body;
@@ -104,6 +121,8 @@ class ReactiveTransactionsTest extends CallFixture {
   }
 
   private static final Mono<Void> FAILURE = Mono.error(() -> new IllegalStateException("planned"));
+
+  private static final Duration SECOND = Duration.ofSeconds(1);
 
   private final ReactiveManager reactiveManager = new ReactiveManager();
   private final Methods methods = proxy(new Methods(), reactiveManager);
@@ -138,7 +157,7 @@ class ReactiveTransactionsTest extends CallFixture {
   }
 
   private void assertRunning(String... names) {
-    assertThat(running).containsOnlyKeys(names);
+    assertThat(running.keySet()).containsExactly(names);
   }
 
   @Test
@@ -188,11 +207,67 @@ class ReactiveTransactionsTest extends CallFixture {
     Mono<Void> body = transaction(Mono.empty());
 
     mutex("a", keys.equals("a") ? body : mutex("b", body)).subscribe().dispose();
+    reactor.advanceTimeBy(SECOND);
     end("commit");
+    reactor.advanceTimeBy(SECOND);
 
-    assertThat(calls.drain(Duration.ofMinutes(1))).isTrue();
     assertThat(ends).containsExactly("commit " + keys);
     assertAllReleased();
+  }
+
+  @Test
+  void cancellation_duringTheCommitOfAnInnerTransaction_keepsTheLock() {
+    commit = work("commit");
+
+    mutex("a", transaction(transaction(Mono.empty()))).subscribe().dispose();
+    reactor.advanceTimeBy(SECOND);
+
+    assertThat(held()).isEqualTo("a");
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {30, 45})
+  void commitThatNeverEnds_keepsTheLockForTheLeaseTime_butAtLeastThirtySeconds(int seconds) {
+    commit = Mono.never();
+
+    (seconds == 30 ? methods.withShortLease() : methods.withLongLease()).subscribe().dispose();
+
+    reactor.advanceTimeBy(Duration.ofSeconds(seconds - 1));
+    assertThat(held()).isEqualTo("a");
+    reactor.advanceTimeBy(SECOND);
+    assertAllReleased();
+  }
+
+  /** Spring never runs the callbacks of the caller's transaction in this case. */
+  @Test
+  void cancellation_whileTheCallersTransactionIsSuspended_doesNotKeepTheLockForEver() {
+    commit = Mono.never();
+
+    transaction(mutex("a", transaction(Mono.empty()))).subscribe().dispose();
+    reactor.advanceTimeBy(Duration.ofSeconds(31));
+
+    assertAllReleased();
+  }
+
+  @Test
+  void call_thatIsCancelledBeforeItsTurn_doesNotKeepTheLock() {
+    Mono<Void> cancelled = mutex("a", work("2")).take(SECOND);
+    transaction(Mono.when(mutex("a", work("1")), cancelled)).subscribe();
+
+    reactor.advanceTimeBy(SECOND);
+    end("1");
+
+    assertRunning();
+    assertAllReleased();
+  }
+
+  @Test
+  void call_behindAFluxThatIsOnlySlow_waits() {
+    transaction(Mono.when(methods.flux(work("1")), mutex("a", work("2")))).subscribe();
+
+    reactor.advanceTimeBy(Duration.ofSeconds(20));
+
+    assertRunning("1");
   }
 
   @Test

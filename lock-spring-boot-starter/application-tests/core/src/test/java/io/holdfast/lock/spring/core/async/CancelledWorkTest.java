@@ -13,6 +13,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import kotlinx.coroutines.Dispatchers;
 import kotlinx.coroutines.reactor.MonoKt;
+import kotlinx.coroutines.reactor.ReactorFlowKt;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -119,6 +120,19 @@ class CancelledWorkTest extends LockFixture {
     assertKeptUntilTheEnd(
         context ->
             kotlin(context).cleaningUpFlow(1, this::start, Mono.fromFuture(end)).subscribe());
+  }
+
+  @Test
+  void flow_keepsTheLockOfAnEnclosingCallDuringItsFinallyBlock() {
+    assertKeptUntilTheEnd(
+        context -> {
+          Flux<String> inner =
+              ReactorFlowKt.asFlux(
+                  context
+                      .getBean(SuspendingTransactions.class)
+                      .cleaningUpFlow(2, this::start, Mono.fromFuture(end, true)));
+          return context.getBean(Work.class).mono(1, inner::next).subscribe();
+        });
   }
 
   @Test
