@@ -10,6 +10,7 @@ import jakarta.persistence.Id;
 import jakarta.persistence.Version;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -25,6 +26,7 @@ import org.springframework.transaction.support.TransactionTemplate;
 @SpringBootTest(
     classes = EntityBeforeLockTest.Application.class,
     properties = {"holdfast.lock.mistakes=fail", "spring.jpa.hibernate.ddl-auto=update"})
+@Tag("ci")
 class EntityBeforeLockTest {
 
   @Configuration(proxyBeanMethods = false)

@@ -7,9 +7,9 @@ import org.junit.jupiter.api.Tag;
 import org.springframework.test.context.TestPropertySource;
 
 /** Runs the same tests with and without fencing, on H2. */
+@Tag("ci")
 class ExistingApplicationTest {
   @Nested
-  @Tag("ci")
   class Plain extends ExistingApplicationContract {}
 
   @Nested
@@ -17,12 +17,10 @@ class ExistingApplicationTest {
   class Fenced extends ExistingApplicationContract {}
 
   @Nested
-  @Tag("ci")
   @AutoConfigureNoOpLocks
   class NoOpLocks extends ExistingApplicationContract.InTestTransaction {}
 
   @Nested
-  @Tag("ci")
   @AutoConfigureInMemoryLocks
   class InMemoryLocks extends ExistingApplicationContract.InTestTransaction {}
 }

@@ -12,6 +12,7 @@ import java.sql.ResultSet;
 import java.sql.Statement;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -39,6 +40,7 @@ import org.springframework.transaction.support.TransactionTemplate;
     classes = FencedMethodTest.Application.class,
     properties = "spring.datasource.url=jdbc:h2:mem:books")
 @ExtendWith(OutputCaptureExtension.class)
+@Tag("ci")
 class FencedMethodTest {
 
   @Configuration(proxyBeanMethods = false)

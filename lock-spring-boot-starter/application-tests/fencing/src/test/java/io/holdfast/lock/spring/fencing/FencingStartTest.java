@@ -19,6 +19,7 @@ import java.util.concurrent.CompletableFuture;
 import javax.sql.DataSource;
 import org.h2.jdbcx.JdbcDataSource;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -50,6 +51,7 @@ import org.springframework.transaction.support.DefaultTransactionStatus;
 
 /** The start of applications with fenced methods. */
 @ExtendWith(OutputCaptureExtension.class)
+@Tag("ci")
 class FencingStartTest {
 
   /** Has a fenced method. */

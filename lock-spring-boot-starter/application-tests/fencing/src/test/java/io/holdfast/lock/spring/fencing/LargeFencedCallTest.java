@@ -16,6 +16,7 @@ import java.util.function.LongSupplier;
 import java.util.stream.IntStream;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -36,6 +37,7 @@ import org.springframework.transaction.annotation.Transactional;
 @SpringBootTest(
     classes = LargeFencedCallTest.Application.class,
     webEnvironment = SpringBootTest.WebEnvironment.NONE)
+@Tag("ci")
 class LargeFencedCallTest {
 
   private static final ThreadMXBean THREADS = (ThreadMXBean) ManagementFactory.getThreadMXBean();

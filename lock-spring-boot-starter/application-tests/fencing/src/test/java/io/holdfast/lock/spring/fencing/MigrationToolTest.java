@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The scripts for migration tools create the table. */
+@Tag("ci")
 class MigrationToolTest {
 
   @Test
@@ -35,7 +36,6 @@ class MigrationToolTest {
   }
 
   @Test
-  @Tag("ci")
   void liquibase_createsTheTable() throws Exception {
     try (Connection connection = DriverManager.getConnection("jdbc:h2:mem:liquibase")) {
       new Liquibase(

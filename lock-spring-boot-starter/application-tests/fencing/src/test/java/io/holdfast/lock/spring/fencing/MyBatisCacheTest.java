@@ -9,6 +9,7 @@ import javax.sql.DataSource;
 import org.apache.ibatis.annotations.CacheNamespace;
 import org.apache.ibatis.annotations.Select;
 import org.apache.ibatis.session.SqlSessionFactory;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -27,6 +28,7 @@ import org.springframework.transaction.TransactionDefinition;
 
 /** What MyBatis reads without a statement. */
 @ExtendWith(OutputCaptureExtension.class)
+@Tag("ci")
 class MyBatisCacheTest {
 
   /** Has only the cache of its session. */

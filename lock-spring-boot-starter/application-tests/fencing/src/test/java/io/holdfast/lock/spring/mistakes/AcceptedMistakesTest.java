@@ -1,6 +1,9 @@
 package io.holdfast.lock.spring.mistakes;
 
+import org.junit.jupiter.api.Tag;
+
 /** Runs the contract on H2. */
+@Tag("ci")
 class AcceptedMistakesTest extends AcceptedMistakesContract {
 
   @Override

@@ -4,12 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.lock.spring.internal.mistakes.Finding;
 import io.holdfast.lock.spring.mistakes.BankApplication.Access;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.support.TransactionTemplate;
 
 /** Findings name the application's methods, and not the frames of Spring between them. */
+@Tag("ci")
 class CallStackTest {
 
   private static void beginAndCall(BankApplication app) {

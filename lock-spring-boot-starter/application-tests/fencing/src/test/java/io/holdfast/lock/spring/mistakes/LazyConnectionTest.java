@@ -4,10 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.lock.spring.internal.mistakes.Finding;
 import io.holdfast.lock.spring.mistakes.BankApplication.Access;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** The check for snapshots in applications that open a connection only for a statement. */
+@Tag("ci")
 class LazyConnectionTest {
 
   private static final String URL =

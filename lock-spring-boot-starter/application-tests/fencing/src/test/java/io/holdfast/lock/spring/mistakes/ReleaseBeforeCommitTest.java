@@ -20,6 +20,7 @@ import java.util.concurrent.locks.Lock;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.springframework.boot.test.system.CapturedOutput;
@@ -32,6 +33,7 @@ import org.springframework.transaction.support.TransactionTemplate;
 /** Which releases within a transaction are reported, and how. */
 @ExtendWith(OutputCaptureExtension.class)
 @SuppressWarnings("LockNotBeforeTry") // Each test needs an unlock of its own, as its place.
+@Tag("ci")
 class ReleaseBeforeCommitTest {
 
   private static final String URL = "jdbc:h2:mem:releases;DB_CLOSE_DELAY=-1";

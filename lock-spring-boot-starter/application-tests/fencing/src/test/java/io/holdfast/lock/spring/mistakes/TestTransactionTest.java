@@ -9,6 +9,7 @@ import io.holdfast.lock.spring.internal.mistakes.Mistakes;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import javax.sql.DataSource;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.springframework.beans.factory.annotation.Autowired;
@@ -29,6 +30,7 @@ import org.springframework.transaction.annotation.Transactional;
 @Transactional(isolation = Isolation.REPEATABLE_READ)
 @Commit
 @Timeout(value = 10, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SAME_THREAD)
+@Tag("ci")
 class TestTransactionTest {
 
   @Configuration(proxyBeanMethods = false)
