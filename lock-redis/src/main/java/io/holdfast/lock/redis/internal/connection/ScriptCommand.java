@@ -39,8 +39,9 @@ class ScriptCommand<T> extends PendingReplies.PendingReply<T>
   private CommandOutput<String, String, T> output;
   private boolean sendsSource;
 
-  /** How often Lettuce has written this command, not counting the repetition with the source. */
-  private volatile int writes;
+  // Lettuce writes a command again if a node has redirected it.
+  private volatile boolean isWritten;
+  private volatile boolean isRedirected;
 
   ScriptCommand(
       CommandConnection connection,
@@ -73,9 +74,7 @@ class ScriptCommand<T> extends PendingReplies.PendingReply<T>
 
   /** Returns whether this command may be in flight on the connection to that server. */
   boolean mayHaveReached(ServerState server) {
-    int count = writes;
-    boolean isRedirected = count > 1;
-    return count > 0 && (isRedirected || server == target || server == connection.serverOf(keys));
+    return isRedirected || (isWritten && (server == target || server == connection.serverOf(keys)));
   }
 
   /**
@@ -87,7 +86,7 @@ class ScriptCommand<T> extends PendingReplies.PendingReply<T>
       return false;
     }
     sendsSource = true;
-    writes = 0;
+    isWritten = false;
     output.setError((String) null);
     return true;
   }
@@ -122,7 +121,8 @@ class ScriptCommand<T> extends PendingReplies.PendingReply<T>
       begin(out, "EVAL", "return {}", 0, 0);
       return;
     }
-    writes = writes + 1;
+    isRedirected = isRedirected || isWritten;
+    isWritten = true;
     write(out, sendsSource ? "EVAL" : "EVALSHA", sendsSource ? script.text() : script.digest());
   }
 
