@@ -15,7 +15,6 @@ import io.holdfast.lock.spring.OnFailure;
 import io.holdfast.lock.spring.core.Bare;
 import io.holdfast.lock.spring.core.LockFixture;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -99,7 +98,7 @@ class ShutdownTest extends LockFixture {
     @DistributedLock(name = "brief", waitTime = "0s", minHold = "500ms")
     public void brief() {}
 
-    @DistributedLock(name = "slow", minHold = "1m")
+    @DistributedLock(name = "slow", minHold = "2h")
     public void slow(CountDownLatch begun, CountDownLatch end) throws InterruptedException {
       begun.countDown();
       end.await();
@@ -348,8 +347,7 @@ class ShutdownTest extends LockFixture {
                       () -> catchThrowable(() -> report.slow(begun, end)), threads);
               begun.await();
               context.getSourceApplicationContext().close();
-              assertThat(rival().admin().inspect("slow").remaining())
-                  .isGreaterThan(Duration.ofSeconds(30));
+              assertThat(rival().admin().inspect("slow").remaining()).isGreaterThan(LEASE_TIME);
               end.countDown();
               call.join();
             });
