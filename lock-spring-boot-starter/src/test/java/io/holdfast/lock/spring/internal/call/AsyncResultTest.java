@@ -2,11 +2,13 @@ package io.holdfast.lock.spring.internal.call;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
 import io.holdfast.lock.LeaseLostException;
 import io.holdfast.lock.LockTimeoutException;
 import io.holdfast.lock.LockUnavailableException;
 import io.holdfast.lock.spring.DistributedLock;
+import io.holdfast.lock.spring.internal.method.LockOperation;
 import io.holdfast.lock.testkit.MemoryBackend;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -19,6 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.aop.framework.Advised;
 import reactor.core.Disposable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
@@ -70,6 +73,19 @@ class AsyncResultTest extends CallFixture {
     @DistributedLock(name = "lock:a")
     public Object undeclared(Object result) {
       return result;
+    }
+  }
+
+  /** Makes each call of a method this scheduled call. */
+  private record Always(ScheduledCall moved) implements ScheduledCall.Source {
+    @Override
+    public ScheduledCall current(CallLease outer, boolean isOfScheduler) {
+      return moved;
+    }
+
+    @Override
+    public boolean isScheduledElsewhere() {
+      return false;
     }
   }
 
@@ -244,6 +260,29 @@ class AsyncResultTest extends CallFixture {
     assertThat(failures).singleElement().isInstanceOf(CancellationException.class);
     assertThat(held()).isEqualTo("a");
     work.complete("recorded");
+    assertAllReleased();
+  }
+
+  /** The run of a listener waits for its lock on another thread, which goes on. */
+  @Test
+  void runOfAJob_thatIsCancelledBeforeItHasItsLock_releasesIt() {
+    LockInterceptor lock = (LockInterceptor) ((Advised) methods).getAdvisors()[0].getAdvice();
+    AtomicReference<LockOperation> operation = new AtomicReference<>();
+    methods.waiting(() -> operation.set(CallLease.current().operation()), Mono.empty()).block();
+    List<String> seen = new ArrayList<>();
+    ScheduledCall.Waiting run =
+        transactions -> {
+          CallLease lease =
+              assertDoesNotThrow(
+                  () -> lock.locker().open(operation.get(), List.of("lock:a"), null, transactions));
+          seen.add(held());
+          return lease;
+        };
+    lock.addJob(operation.get().method(), new Always(run));
+
+    reactor.schedule(() -> methods.waiting(FAILING, Mono.never()).subscribe().dispose());
+
+    assertThat(seen).containsExactly("a");
     assertAllReleased();
   }
 

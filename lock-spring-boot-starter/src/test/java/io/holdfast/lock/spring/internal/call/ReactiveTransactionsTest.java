@@ -95,7 +95,7 @@ class ReactiveTransactionsTest extends CallFixture {
 
     @DistributedLock("lock:a")
     public Flux<String> flux(Mono<Void> rest) {
-      return Flux.just("first").concatWith(rest.thenReturn("last"));
+      return Flux.merge(rest.thenReturn("last"), Mono.just("first"));
     }
 
     @DistributedLock(name = "lock:a", kind = LockKind.READ)
@@ -228,7 +228,7 @@ class ReactiveTransactionsTest extends CallFixture {
   @ParameterizedTest
   @ValueSource(ints = {30, 45})
   void commitThatNeverEnds_keepsTheLockForTheLeaseTime_butAtLeastThirtySeconds(int seconds) {
-    commit = Mono.never();
+    commit = work("commit");
 
     (seconds == 30 ? methods.withShortLease() : methods.withLongLease()).subscribe().dispose();
 
@@ -241,7 +241,7 @@ class ReactiveTransactionsTest extends CallFixture {
   /** Spring never runs the callbacks of the caller's transaction in this case. */
   @Test
   void cancellation_whileTheCallersTransactionIsSuspended_doesNotKeepTheLockForEver() {
-    commit = Mono.never();
+    commit = work("commit");
 
     transaction(mutex("a", transaction(Mono.empty()))).subscribe().dispose();
     reactor.advanceTimeBy(Duration.ofSeconds(31));
@@ -268,6 +268,17 @@ class ReactiveTransactionsTest extends CallFixture {
     reactor.advanceTimeBy(Duration.ofSeconds(20));
 
     assertRunning("1");
+  }
+
+  @Test
+  void call_behindACancelledFluxThatStillCommits_waits() {
+    commit = work("commit");
+    Flux<String> cancelled = methods.flux(transaction(Mono.empty())).take(1);
+    transaction(Mono.when(cancelled, mutex("a", work("2")))).subscribe();
+
+    reactor.advanceTimeBy(Duration.ofSeconds(20));
+
+    assertRunning("commit");
   }
 
   @Test
