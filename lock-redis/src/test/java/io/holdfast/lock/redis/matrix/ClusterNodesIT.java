@@ -110,6 +110,7 @@ class ClusterNodesIT extends MatrixFixture {
     int replica = 3 + CRASHING;
     cluster.promote(replica);
     Lease lease = client.lock(name).acquire();
+    RawRedis.at(cluster.nodes().get(replica).port()).awaitTrackedKey();
 
     inTime()
         .until(
@@ -125,6 +126,7 @@ class ClusterNodesIT extends MatrixFixture {
     try (RealRedis added = RealRedis.start("--cluster-enabled", "yes")) {
       cluster.moveSlot("holdfast:{" + name + "}", CRASHING, added);
       Lease lease = client.lock(name).acquire();
+      RawRedis.at(added.port()).awaitTrackedKey();
 
       inTime()
           .until(

@@ -28,6 +28,7 @@ class MovingMasterIT extends ReplicaFixture {
   void lease_missingOnNewMaster_isLostImmediately() throws Exception {
     LockClient client = connect(address.uri());
     Lease lease = client.lock(NAME).acquire();
+    RawRedis.at(servers.master().port()).awaitTrackedKey();
 
     servers.swapRoles();
     RawRedis.at(servers.master().port()).command("DEL", "holdfast:{job}");

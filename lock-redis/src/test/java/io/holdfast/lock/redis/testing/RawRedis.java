@@ -34,6 +34,15 @@ public final class RawRedis {
     return reply;
   }
 
+  /**
+   * Waits until a client tracks a key, which it does when it has verified a new lease. Before that,
+   * the verification would find a change without any notice.
+   */
+  public void awaitTrackedKey() {
+    ReplicatedServers.inTime()
+        .until(() -> !command("INFO", "stats").contains("tracking_total_keys:0"));
+  }
+
   /** Creates a user with all permissions except the given ones. */
   public void createUser(String name, String password, String... withheld) {
     List<String> words = new ArrayList<>(List.of("ACL", "SETUSER", name, "on", ">" + password));
