@@ -11,6 +11,7 @@ import io.holdfast.lock.DistributedLock;
 import io.holdfast.lock.Lease;
 import io.holdfast.lock.LockClient;
 import io.holdfast.lock.LockOptions;
+import io.holdfast.lock.redis.RedisLocks;
 import io.holdfast.lock.redis.testing.LinkedCluster;
 import io.holdfast.lock.redis.testing.LogWarnings;
 import io.holdfast.lock.redis.testing.RawRedis;
@@ -20,6 +21,7 @@ import io.holdfast.server.testing.RealRedis;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -38,12 +40,12 @@ import javax.management.ObjectName;
  * A long outage of one server, in each way in which a server can be away. All ways run at the same
  * time, each with servers and a client of its own, while calls of every kind arrive.
  *
- * <p>The resources are measured after six seconds, and at the end. {@code -Doutage.seconds=600}
- * sets the length of the outage, and the log has the figures.
+ * <p>The resources are measured after a tenth of the outage, but at least six seconds, and at the
+ * end. {@code -Doutage.seconds=600} sets the length of the outage, and the log has the figures.
  */
 public final class LongOutage implements AutoCloseable {
 
-  /** By this time every client has stopped sending requests to its server. */
+  /** On an idle machine, every client has by then stopped sending requests to its server. */
   private static final Duration SHORT = Duration.ofSeconds(6);
 
   private static final Duration CALL_INTERVAL = Duration.ofMillis(10);
@@ -106,26 +108,26 @@ public final class LongOutage implements AutoCloseable {
     for (Service service : services) {
       service.beginOutage();
     }
-    Resources early = resourcesAfter(SHORT);
-    Resources late = resourcesAfter(length.minus(SHORT));
+    Duration first = Collections.max(List.of(SHORT, length.dividedBy(10)));
+    await().pollDelay(first).forever().until(() -> true);
+    // On a busy machine, a client needs longer until it stops sending requests.
+    inTime().until(() -> services.stream().allMatch(Service::hasStoppedSending));
+    Resources early = Resources.measure();
+    await().pollDelay(length.minus(first)).forever().until(() -> true);
+    Resources late = Resources.measure();
     for (Service service : services) {
       service.endOutage();
     }
     callers.shutdown();
-    System.out.println("After " + SHORT + ": " + early + "; after " + length + ": " + late);
+    System.out.println("After " + first + ": " + early + "; after " + length + ": " + late);
 
-    // The margins are for requests in flight and for overlapping attempts to connect.
+    // The margins are for requests in flight, pings, and for overlapping attempts to connect.
     assertThat(late.requests).as("requests kept").isLessThanOrEqualTo(early.requests + 100);
     assertThat(late.threads).as("threads").isLessThanOrEqualTo(early.threads + 10);
     assertThat(late.files).as("connections").isLessThanOrEqualTo(early.files + 30);
     for (Service service : services) {
       service.assertUnharmed();
     }
-  }
-
-  private static Resources resourcesAfter(Duration time) throws JMException {
-    await().pollDelay(time).forever().until(() -> true);
-    return Resources.measure();
   }
 
   @Override
@@ -203,11 +205,14 @@ public final class LongOutage implements AutoCloseable {
       beganAt = System.nanoTime();
       acceptedBefore = link.accepted();
       var unused =
-          callers.scheduleAtFixedRate(this::call, 0, CALL_INTERVAL.toMillis(), MILLISECONDS);
+          callers.scheduleWithFixedDelay(this::call, 0, CALL_INTERVAL.toMillis(), MILLISECONDS);
     }
 
     /** Makes one call. Every tenth is for the healthy shard of a cluster. */
     private void call() {
+      if (unfinished.get() > (remainder == Remainder.MAJORITY ? 20 : 200)) {
+        return; // A busy machine must not turn the outage into an overload.
+      }
       int number = calls.incrementAndGet();
       boolean isLinked = number % 10 != 0;
       boolean mustSucceed =
@@ -228,6 +233,19 @@ public final class LongOutage implements AutoCloseable {
                 }
                 unfinished.decrementAndGet();
               });
+    }
+
+    /** Returns whether a call for the absent server ends without waiting for a timeout. */
+    boolean hasStoppedSending() {
+      DistributedLock lock =
+          client.lock(LinkedCluster.name("call-" + calls.incrementAndGet(), true));
+      long start = System.nanoTime();
+      lock.tryAcquireAsync(Duration.ZERO)
+          .thenAccept(lease -> lease.ifPresent(Lease::releaseAsync))
+          .exceptionally(refused -> null)
+          .toCompletableFuture()
+          .join();
+      return System.nanoTime() - start < RedisLocks.DEFAULT_REQUEST_TIMEOUT.toNanos() / 10;
     }
 
     void endOutage() throws Exception {

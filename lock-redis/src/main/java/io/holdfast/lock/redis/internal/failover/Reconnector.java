@@ -24,6 +24,10 @@ public final class Reconnector<C extends Reconnector.Connection> {
 
   private static final Logger LOG = LoggerFactory.getLogger(Reconnector.class);
   private static final Duration INITIAL_BACKOFF = Duration.ofMillis(50);
+
+  /** A connection that is silent for longer is closed, because its unanswered pings use memory. */
+  static final Duration MAX_SILENCE = Duration.ofMinutes(1);
+
   private static final CompletionStage<Void> DONE = CompletableFuture.completedStage(null);
 
   /** A connection that can be replaced. */
@@ -164,7 +168,7 @@ public final class Reconnector<C extends Reconnector.Connection> {
       if (closed || current != connection) {
         return false;
       }
-      if (reason == Reason.LOST) {
+      if (reason == Reason.LOST || (search != null && search.hasOutlasted(connection))) {
         retired = new Retired(connection);
         current = null;
         disconnects++;
@@ -366,6 +370,12 @@ public final class Reconnector<C extends Reconnector.Connection> {
       }
       owner.kept(recovered);
       return true;
+    }
+
+    private boolean hasOutlasted(C connection) {
+      return reason == Reason.UNRESPONSIVE
+          && time.nanoTime() - beganAt > MAX_SILENCE.toNanos()
+          && !connection.hasAnsweredSince(beganAt);
     }
 
     private boolean isLatest(int number) {

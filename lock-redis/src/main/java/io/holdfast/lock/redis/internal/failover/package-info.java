@@ -26,6 +26,7 @@
  * the server replies that it is a replica                  lost
  * the route reports another master                         lost
  * the host name has moved to another master                lost
+ * the session is still unresponsive after a minute         lost
  * the connection for messages is closed or ignores PING    incomplete
  * a subscription fails                                     incomplete
  * the periodic check finds that the server is a replica    incomplete

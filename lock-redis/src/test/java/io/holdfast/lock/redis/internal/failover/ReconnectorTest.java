@@ -25,6 +25,7 @@ class ReconnectorTest {
   private final Reconnector<Link> reconnector =
       new Reconnector<>(new Owner(), new ManualTime(), Duration.ofSeconds(1), Duration.ofHours(1));
   private final Link first = new Link();
+  private long nanos;
 
   /** A connection controlled by the test. */
   private static final class Link implements Reconnector.Connection {
@@ -85,7 +86,7 @@ class ReconnectorTest {
   private final class ManualTime implements TimeSource {
     @Override
     public long nanoTime() {
-      return 0;
+      return nanos;
     }
 
     @Override
@@ -166,6 +167,20 @@ class ReconnectorTest {
     attempts.get(0).complete(late);
     assertThat(late.ended).isTrue();
     assertThat(first.ended).isFalse();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"0, false, false", "1, true, false", "1, false, true"})
+  void unresponsiveConnection_isClosed_onlyAfterAMinuteWithoutAReply(
+      long extraNanos, boolean hasReplied, boolean isClosed) {
+    reconnector.start(first);
+    reconnector.replace(first, Reason.UNRESPONSIVE);
+    nanos += Reconnector.MAX_SILENCE.toNanos() + extraNanos;
+    first.responsive = hasReplied;
+
+    reconnector.replace(first, Reason.UNRESPONSIVE);
+
+    assertThat(first.ended).isEqualTo(isClosed);
   }
 
   @Test
