@@ -9,13 +9,10 @@ import io.holdfast.lock.spi.BackendException;
 import io.lettuce.core.RedisChannelHandler;
 import io.lettuce.core.RedisConnectionException;
 import io.lettuce.core.RedisURI;
-import io.lettuce.core.ScriptOutputType;
 import io.lettuce.core.api.StatefulRedisConnection;
 import io.lettuce.core.api.push.PushMessage;
-import io.lettuce.core.cluster.RedisClusterClient;
 import io.lettuce.core.cluster.api.StatefulRedisClusterConnection;
 import io.lettuce.core.cluster.models.partitions.RedisClusterNode;
-import io.lettuce.core.codec.StringCodec;
 import io.lettuce.core.resource.ClientResources;
 import io.lettuce.core.resource.SocketAddressResolver;
 import java.net.SocketAddress;
@@ -41,7 +38,7 @@ import org.slf4j.LoggerFactory;
 public final class ClusterConnection extends CommandConnection {
 
   private static final Logger LOG = LoggerFactory.getLogger(ClusterConnection.class);
-  private static final Duration FIRST_TRIAL_DELAY = Duration.ofMillis(250);
+  private static final Duration GRACE_PERIOD = Duration.ofMillis(200);
   private static final Duration TRIAL_INTERVAL = Duration.ofSeconds(1);
 
   private final StatefulRedisClusterConnection<String, String> connection;
@@ -262,41 +259,41 @@ public final class ClusterConnection extends CommandConnection {
   /**
    * Replaces a silent connection as soon as its node replies on a new connection, as {@code Master}
    * does. TCP alone would notice the end of a packet loss only after about as long again. A node
-   * that is merely slow replies on the old connection first, which then stays in use.
+   * that is merely slow also replies on the old connection, which then stays in use.
    */
   @Override
   void onSilence(ServerState node, ServerState.Silence silence) {
-    later(FIRST_TRIAL_DELAY, () -> tryNewConnection(node, silence));
+    if (endpoint().client() instanceof NodeTrials trials) {
+      later(GRACE_PERIOD, () -> replaceIfReachable(trials, node, silence));
+    }
   }
 
-  private void tryNewConnection(ServerState node, ServerState.Silence silence) {
+  private void replaceIfReachable(
+      NodeTrials trials, ServerState node, ServerState.Silence silence) {
     RedisClusterNode master =
         masterNodes().filter(one -> stateOf(one) == node).findAny().orElse(null);
     if (master == null || !node.isSilent(silence)) {
       return;
     }
-    later(TRIAL_INTERVAL, () -> tryNewConnection(node, silence)); // Attempts overlap.
-    CompletionStage<StatefulRedisClusterConnection<String, String>> opening =
-        ((RedisClusterClient) endpoint().client()).connectAsync(StringCodec.UTF8);
-    opening.thenCompose(
-        trial ->
-            connectionTo(trial, master)
-                // A script, because a node whose writes are paused still replies to PING.
-                .thenCompose(fresh -> fresh.async().eval("return 1", ScriptOutputType.INTEGER))
-                .thenCompose(reply -> connectionTo(connection, master))
-                .thenAccept(
-                    old -> {
-                      if (node.isSilent(silence)) {
-                        Sockets.reset(old, node.address());
-                      }
-                    })
-                .whenComplete((replaced, failure) -> Closing.start(trial)));
+    later(TRIAL_INTERVAL, () -> replaceIfReachable(trials, node, silence)); // Trials overlap.
+    trials
+        .tryNewConnection(master.getUri())
+        .thenCompose(replied -> connectionTo(connection, master))
+        // A node that resumes replies on both connections at the same time.
+        .thenAccept(old -> later(GRACE_PERIOD, () -> resetIfSilent(old, node, silence)));
+  }
+
+  private static void resetIfSilent(
+      StatefulRedisConnection<String, String> old, ServerState node, ServerState.Silence silence) {
+    if (node.isSilent(silence)) {
+      Sockets.reset(old, node.address());
+    }
   }
 
   /** Not on the timer's thread, because Lettuce may look up host names. */
   private void later(Duration delay, Runnable task) {
     ClientResources resources = endpoint().client().getResources();
-    RunningTimer.realTime(resources.timer())
+    RunningTimer.runningTime(resources.timer())
         .schedule(
             delay,
             () ->

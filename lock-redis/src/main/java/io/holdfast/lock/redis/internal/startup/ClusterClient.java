@@ -3,15 +3,24 @@ package io.holdfast.lock.redis.internal.startup;
 import static io.holdfast.lock.redis.internal.failover.ClusterInbox.hasSlots;
 
 import io.holdfast.lock.engine.runtime.Stages;
+import io.holdfast.lock.redis.internal.address.HostNames;
+import io.holdfast.lock.redis.internal.connection.Closing;
 import io.holdfast.lock.redis.internal.connection.Failures;
 import io.holdfast.lock.redis.internal.connection.FetchedCredentials;
+import io.holdfast.lock.redis.internal.connection.NettyTimeSource;
+import io.holdfast.lock.redis.internal.connection.NodeTrials;
+import io.holdfast.lock.redis.internal.connection.Timeouts;
 import io.lettuce.core.ConnectionBuilder;
 import io.lettuce.core.ConnectionEvents;
 import io.lettuce.core.RedisChannelHandler;
+import io.lettuce.core.RedisClient;
 import io.lettuce.core.RedisConnectionStateListener;
 import io.lettuce.core.RedisURI;
+import io.lettuce.core.ScriptOutputType;
+import io.lettuce.core.api.StatefulRedisConnection;
 import io.lettuce.core.cluster.RedisClusterClient;
 import io.lettuce.core.cluster.models.partitions.Partitions;
+import io.lettuce.core.codec.StringCodec;
 import io.lettuce.core.resource.ClientResources;
 import io.netty.channel.ChannelOption;
 import java.net.SocketAddress;
@@ -22,25 +31,30 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 
 /** A cluster client whose topology refresh and attempts to connect suit locks. */
-final class ClusterClient extends RedisClusterClient {
+final class ClusterClient extends RedisClusterClient implements NodeTrials {
 
   /** Long enough for the first retransmission of TCP, which comes after a second. */
   private static final Duration TCP_TIMEOUT = Duration.ofMillis(1_500);
 
-  private static final Duration PAUSE_AFTER_REFUSAL = Duration.ofSeconds(30);
+  private static final Duration PAUSE_AFTER_REFUSAL = Duration.ofSeconds(10);
 
-  private final Duration requestTimeout;
+  private final Duration attemptTimeout;
+  private final RedisClient trials;
   private volatile boolean hasConnected;
   private volatile long refreshPausedUntil = System.nanoTime();
 
-  ClusterClient(ClientResources resources, List<RedisURI> uris, Duration requestTimeout) {
+  ClusterClient(ClientResources resources, List<RedisURI> uris, ConnectionOptions options) {
     super(resources, uris);
-    this.requestTimeout = requestTimeout;
+    this.attemptTimeout = Collections.max(List.of(TCP_TIMEOUT, options.requestTimeout()));
+    this.trials =
+        new AsyncOnlyClient(
+            resources, getFirstUri(), new HostNames(), () -> options.singleServer(uris));
     addListener(
         new RedisConnectionStateListener() {
           @Override
@@ -51,9 +65,35 @@ final class ClusterClient extends RedisClusterClient {
         });
   }
 
+  @Override
+  public CompletionStage<?> tryNewConnection(RedisURI node) {
+    RedisURI uri =
+        RedisURI.builder(getFirstUri())
+            .withHost(node.getHost())
+            .withPort(node.getPort())
+            .withDatabase(0)
+            .withTimeout(attemptTimeout.multipliedBy(2))
+            .build();
+    return trials
+        .connectAsync(StringCodec.UTF8, uri)
+        .toCompletableFuture()
+        .thenCompose(this::runScriptAndClose);
+  }
+
+  /** Runs a script, because a node whose writes are paused still replies to PING. */
+  private CompletionStage<?> runScriptAndClose(StatefulRedisConnection<String, String> trial) {
+    return Timeouts.copy(
+            trial.async().eval("return 1", ScriptOutputType.INTEGER),
+            new NettyTimeSource(getResources().timer()),
+            attemptTimeout,
+            late -> late.completeExceptionally(new TimeoutException()))
+        .whenComplete((reply, failure) -> Closing.start(trial));
+  }
+
   /**
    * Pauses while all nodes refuse this client, as they do after a change of the password. Failed
-   * reconnects would cause a refresh each second, which logs a stack trace for each node.
+   * reconnects would cause a refresh each second, which logs a stack trace for each node. A node
+   * that cannot be reached may have moved, which only a refresh would show.
    */
   @Override
   public CompletionStage<Void> refreshPartitionsAsync() {
@@ -69,9 +109,12 @@ final class ClusterClient extends RedisClusterClient {
             });
   }
 
-  /** The failure of a refresh has suppressed those of the nodes. */
+  /** The failure of a refresh has suppressed those of the known nodes and of the seed nodes. */
   private static boolean isRefusal(Throwable failure) {
-    return Stream.of(failure.getSuppressed()).anyMatch(one -> !Failures.at("", one).isRetryable());
+    Throwable[] ofNodes = failure.getSuppressed();
+    return ofNodes.length == 0
+        ? !Failures.at("a node", failure).isRetryable()
+        : Stream.of(ofNodes).allMatch(ClusterClient::isRefusal);
   }
 
   /** Lettuce connects with the TLS setting of the first URI, but may omit it in those of nodes. */
@@ -117,9 +160,10 @@ final class ClusterClient extends RedisClusterClient {
       // Lettuce makes one attempt at a time, and the retransmissions of TCP get ever rarer. A
       // shorter attempt notices sooner that packets arrive again.
       Duration given = getOptions().getSocketOptions().getConnectTimeout();
-      Duration needed = Collections.max(List.of(TCP_TIMEOUT, requestTimeout));
-      if (given.compareTo(needed) > 0) {
-        builder.bootstrap().option(ChannelOption.CONNECT_TIMEOUT_MILLIS, (int) needed.toMillis());
+      if (given.compareTo(attemptTimeout) > 0) {
+        builder
+            .bootstrap()
+            .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, (int) attemptTimeout.toMillis());
       }
     }
   }

@@ -55,9 +55,7 @@ record NewClients(ConnectionOptions options, @Nullable ClientResources network, 
     ClientThreads threads = ClientThreads.start(IO_THREADS, options, network, names);
     RedisClusterClient client =
         new ClusterClient(
-            threads.resources(),
-            uris.stream().map(this::withTimeout).toList(),
-            options.requestTimeout());
+            threads.resources(), uris.stream().map(this::withTimeout).toList(), options);
     client.setOptions(options.cluster(uris));
     return new Provided<>(client, () -> threads.end(client));
   }

@@ -3,6 +3,7 @@ package io.holdfast.lock.redis.internal.startup;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lettuce.core.RedisURI;
+import io.lettuce.core.SslOptions;
 import io.lettuce.core.cluster.models.partitions.ClusterPartitionParser;
 import io.lettuce.core.cluster.models.partitions.Partitions;
 import io.lettuce.core.cluster.models.partitions.RedisClusterNode;
@@ -22,7 +23,10 @@ class ClusterClientTest {
 
   private final ClientResources resources = ClientResources.create();
   private final ClusterClient client =
-      new ClusterClient(resources, List.of(REMOVED_URI), Duration.ofSeconds(1));
+      new ClusterClient(
+          resources,
+          List.of(REMOVED_URI),
+          new ConnectionOptions(Duration.ofSeconds(1), Duration.ofSeconds(1), SslOptions.create()));
   private final Partitions current = nodes(REMOVED + LEFT);
 
   private static Partitions nodes(String reply) {
