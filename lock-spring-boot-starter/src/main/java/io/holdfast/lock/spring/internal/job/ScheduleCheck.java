@@ -20,7 +20,7 @@ final class ScheduleCheck {
   /** Misses a random choice between two values in one of 500 starts. */
   private static final int SAMPLES = 10;
 
-  /** Longer periods mean "once", as does {@code Integer.MAX_VALUE} milliseconds, or 25 days. */
+  /** Longer times mean "never", as does {@code Integer.MAX_VALUE} milliseconds, or 25 days. */
   private static final Duration LONGEST_PERIOD = Duration.ofDays(3_650);
 
   private ScheduleCheck() {}
@@ -36,7 +36,9 @@ final class ScheduleCheck {
             each.cron());
       }
     }
-    if (schedules.stream().anyMatch(ScheduleCheck::meansOnce)
+    if (schedules.stream()
+            .anyMatch(each -> each instanceof Interval interval && meansNever(interval.period()))
+        && job.method().schedules().stream().noneMatch(each -> isSwitchedOff(each, values))
         && !AnnotatedElementUtils.hasAnnotation(job.method().method(), EventListener.class)) {
       LOG.warn(
           "Job '{}' runs at its first deployment, but not at each start, because its very long"
@@ -46,9 +48,12 @@ final class ScheduleCheck {
     }
   }
 
-  private static boolean meansOnce(JobSchedule schedule) {
-    return schedule instanceof Interval interval
-        && (interval.period().compareTo(LONGEST_PERIOD) > 0
-            || interval.period().toMillis() == Integer.MAX_VALUE);
+  private static boolean isSwitchedOff(Scheduled schedule, StringValueResolver values) {
+    String text = JobSchedule.resolve(schedule.initialDelayString(), values);
+    return meansNever(ScheduledDurations.of(schedule.initialDelay(), text, schedule.timeUnit()));
+  }
+
+  private static boolean meansNever(Duration time) {
+    return time.compareTo(LONGEST_PERIOD) > 0 || time.toMillis() == Integer.MAX_VALUE;
   }
 }

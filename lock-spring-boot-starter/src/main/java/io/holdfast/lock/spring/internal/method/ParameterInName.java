@@ -21,6 +21,7 @@ final class ParameterInName {
 
   private static final Pattern REFERENCE =
       Pattern.compile("(?U)\\{#?(\\w[\\w.()]*)}|#(\\w+(?:\\.\\w+(?:\\(\\))?)*)");
+  private static final Pattern VARIABLE = Pattern.compile("(?U)#\\w+");
 
   /** The same for all methods, so that methods with equal values still share a lock. */
   private static final String DEFAULT_NAME = "lock";
@@ -39,6 +40,10 @@ final class ParameterInName {
     String name = template.substring(0, start).replaceFirst("[-:_./#\\s]+$", "");
     String key = template.substring(start);
     List<String> keys = declared.keys().isEmpty() ? List.of(key) : declared.keys();
+    if (!declared.keys().isEmpty()
+        && keys.stream().allMatch(each -> variables(each).containsAll(variables(key)))) {
+      return Optional.empty(); // The name is only a label, and the keys have the values.
+    }
     String list =
         keys.stream()
             .map(each -> each.contains(key) ? each : key + ":" + each)
@@ -50,6 +55,10 @@ final class ParameterInName {
                 name.isEmpty() ? DEFAULT_NAME : name,
                 isKotlin ? "[" + list + "]" : keys.size() > 1 ? "{" + list + "}" : list,
                 method.hasParameterNames() ? "" : ", and compile with -parameters"));
+  }
+
+  private static List<String> variables(String key) {
+    return VARIABLE.matcher(key).results().map(MatchResult::group).toList();
   }
 
   /** Returns the name in the syntax of a key. */
@@ -74,11 +83,13 @@ final class ParameterInName {
   private static String template(MatchResult found, String name, LockedMethod method) {
     boolean hasBraces = found.group(1) != null;
     String path = hasBraces ? found.group(1).replaceFirst("^\\d", "p$0") : found.group(2);
-    // Without the names of the parameters, {shard} and job#nightly count as constants.
-    boolean mayBeParameter =
-        !method.hasParameterNames()
-            && found.group().matches("\\{?#\\p{L}.*")
-            && (found.start() == 0 || !Character.isLetterOrDigit(name.charAt(found.start() - 1)));
+    if (!hasBraces
+        && found.start() > 0
+        && Character.isLetterOrDigit(name.charAt(found.start() - 1))) {
+      return found.group(); // Such as job#nightly, or Mailer#message for a method.
+    }
+    // Without the names of the parameters, {shard} counts as a constant.
+    boolean mayBeParameter = !method.hasParameterNames() && found.group().matches("\\{?#\\p{L}.*");
     return mayBeParameter || method.indexOf(path.split("\\.", 2)[0]) >= 0
         ? "#{#" + path + "}"
         : found.group();

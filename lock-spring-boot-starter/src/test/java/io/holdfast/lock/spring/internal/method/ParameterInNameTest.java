@@ -101,6 +101,7 @@ class ParameterInNameTest {
         "account",
         "account:id",
         "job#1",
+        "Shop#account",
         "#general",
         "#identity",
         "{shard}",
@@ -113,6 +114,12 @@ class ParameterInNameTest {
       })
   void constant_needsNoCorrection(String name) {
     assertThat(correction(SHIP, name)).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"/orders/{id}, #{#id}", "{account}, #{#account.owner}"})
+  void label_ofAKeyThatUsesTheParameter_needsNoCorrection(String name, String key) {
+    assertThat(correction(SHIP, name, key)).isEmpty();
   }
 
   @Test

@@ -92,6 +92,10 @@ class ScheduleWarningTest extends LockFixture {
     @DistributedJob("staggered")
     public void staggered() {}
 
+    @Scheduled(fixedDelayString = "${never}", initialDelayString = "${never}")
+    @DistributedJob("switched-off")
+    public void switchedOff() {}
+
     @Scheduled(fixedDelay = Long.MAX_VALUE)
     @EventListener(ApplicationReadyEvent.class)
     @DistributedJob("listener")
@@ -159,7 +163,8 @@ class ScheduleWarningTest extends LockFixture {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"fixed", "yearly", "staggered", "listener", "at-each-start"})
+  @ValueSource(
+      strings = {"fixed", "yearly", "staggered", "switched-off", "listener", "at-each-start"})
   void rightSchedule_causesNoWarning(String job) {
     assertThat(warningsOf(job)).isEmpty();
   }
