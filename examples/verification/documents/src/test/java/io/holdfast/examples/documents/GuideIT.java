@@ -15,7 +15,10 @@ import io.holdfast.lock.LockClient;
 import io.holdfast.lock.LockTimeoutException;
 import io.holdfast.lock.LockUnavailableException;
 import io.holdfast.lock.fencing.StaleFencingTokenException;
+import io.holdfast.lock.spring.DistributedLock;
+import io.holdfast.lock.spring.LockKind;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterAll;
@@ -26,6 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.context.event.EventListener;
 import org.springframework.resilience.annotation.EnableResilientMethods;
 import org.springframework.resilience.retry.MethodRetryEvent;
@@ -251,6 +255,40 @@ class GuideIT {
 
       assertThat(places.find("Berlin").name()).isEqualTo("Berlin");
       assertThat(all.isHeld()).as("the former holder has not noticed the loss").isTrue();
+    }
+  }
+
+  /** Follows the advice for a limit that may be exceeded briefly. */
+  static class TolerantPlaces {
+    @Autowired GuideCode.Geocoder geocoder;
+
+    @DistributedLock(name = "geocoder", kind = LockKind.PERMIT, permits = 5, failOnLoss = false)
+    public void find(String address) {
+      geocoder.find(address);
+    }
+  }
+
+  @Test
+  void semaphore_whosePermitIsLost_failsTheFinishedCallUnlessFailOnLossIsOff() {
+    // Only a renewal notices the loss of a permit.
+    try (var renewing =
+        new TwoInstancesFixture(
+            List.of("holdfast.lock.lease-time=6s"),
+            GuideCode.Geocoder.class,
+            Places.class,
+            TolerantPlaces.class)) {
+      renewing.assertOutcomes(
+          instance -> instance.getBean(Places.class).find("Berlin"),
+          """
+          event        | exception          | runs | commits
+          LOSS_NOTICED | LeaseLostException | 2    | 2
+          """);
+      renewing.assertOutcomes(
+          instance -> instance.getBean(TolerantPlaces.class).find("Berlin"),
+          """
+          event        | exception | runs | commits
+          LOSS_NOTICED | none      | 2    | 2
+          """);
     }
   }
 
