@@ -79,6 +79,8 @@ public final class Reconnector<C extends Reconnector.Connection> {
   // holding it.
   private volatile @Nullable C current;
   private @Nullable Search search;
+  private @Nullable C silent;
+  private long silentSince;
   private int disconnects;
   private boolean closed;
 
@@ -168,9 +170,10 @@ public final class Reconnector<C extends Reconnector.Connection> {
       if (closed || current != connection) {
         return false;
       }
-      if (reason == Reason.LOST || (search != null && search.hasOutlasted(connection))) {
+      if (reason == Reason.LOST || (reason == Reason.UNRESPONSIVE && hasStayedSilent(connection))) {
         retired = new Retired(connection);
         current = null;
+        silent = null;
         disconnects++;
       }
       if (search == null) {
@@ -187,6 +190,16 @@ public final class Reconnector<C extends Reconnector.Connection> {
       begun.attempt();
     }
     return begun != null;
+  }
+
+  /** Notes that a reply is overdue. Called while holding the lock. */
+  private boolean hasStayedSilent(C connection) {
+    long now = time.nanoTime();
+    if (silent != connection || connection.hasAnsweredSince(silentSince)) {
+      silent = connection;
+      silentSince = now;
+    }
+    return now - silentSince > MAX_SILENCE.toNanos();
   }
 
   /** Starts an attempt now if a search is in progress. */
@@ -210,6 +223,7 @@ public final class Reconnector<C extends Reconnector.Connection> {
       isLate = closed || search != by;
       if (!isLate) {
         current = opened;
+        silent = null;
         search = null;
         disconnects += before == null ? 0 : 1;
       }
@@ -370,12 +384,6 @@ public final class Reconnector<C extends Reconnector.Connection> {
       }
       owner.kept(recovered);
       return true;
-    }
-
-    private boolean hasOutlasted(C connection) {
-      return reason == Reason.UNRESPONSIVE
-          && time.nanoTime() - beganAt > MAX_SILENCE.toNanos()
-          && !connection.hasAnsweredSince(beganAt);
     }
 
     private boolean isLatest(int number) {

@@ -175,6 +175,7 @@ class ReconnectorTest {
       long extraNanos, boolean hasReplied, boolean isClosed) {
     reconnector.start(first);
     reconnector.replace(first, Reason.UNRESPONSIVE);
+    reconnector.replace(first, Reason.INCOMPLETE); // The connection for messages is silent, too.
     nanos += Reconnector.MAX_SILENCE.toNanos() + extraNanos;
     first.responsive = hasReplied;
 
