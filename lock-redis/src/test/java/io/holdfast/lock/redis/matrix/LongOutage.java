@@ -50,10 +50,6 @@ public final class LongOutage implements AutoCloseable {
 
   private static final Duration CALL_INTERVAL = Duration.ofMillis(10);
 
-  /** Short enough to need several renewals during the outage. */
-  private static final LockOptions RENEWED =
-      LockOptions.builder().leaseTime(Duration.ofSeconds(9)).build();
-
   private static final List<BiFunction<LockClient, String, DistributedLock>> KINDS =
       List.of(
           LockClient::lock,
@@ -102,8 +98,12 @@ public final class LongOutage implements AutoCloseable {
   }
 
   private void run(Duration length, Callable<Deployment> start) throws Exception {
+    // Short enough to need several renewals during the outage.
+    Duration leaseTime =
+        Collections.min(List.of(length.multipliedBy(3).dividedBy(4), Duration.ofSeconds(30)));
+    LockOptions renewedOften = LockOptions.builder().leaseTime(leaseTime).build();
     for (Failure failure : Failure.values()) {
-      services.add(new Service(failure, start.call()));
+      services.add(new Service(failure, start.call(), renewedOften));
     }
     for (Service service : services) {
       service.beginOutage();
@@ -187,7 +187,8 @@ public final class LongOutage implements AutoCloseable {
     private int acceptedBefore;
     private long attemptsPerMinute;
 
-    Service(Failure failure, Deployment deployment) throws InterruptedException {
+    Service(Failure failure, Deployment deployment, LockOptions renewedOften)
+        throws InterruptedException {
       this.failure = failure;
       this.client = deployment.client;
       this.link = deployment.link;
@@ -197,7 +198,8 @@ public final class LongOutage implements AutoCloseable {
       this.renewed =
           remainder == Remainder.NOTHING
               ? Optional.empty()
-              : Optional.of(client.lock(LinkedCluster.name("renewed", false), RENEWED).acquire());
+              : Optional.of(
+                  client.lock(LinkedCluster.name("renewed", false), renewedOften).acquire());
     }
 
     void beginOutage() throws Exception {

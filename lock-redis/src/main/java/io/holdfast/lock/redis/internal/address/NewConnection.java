@@ -66,6 +66,7 @@ public final class NewConnection extends ChannelOutboundHandlerAdapter {
         ((RedisHandshakeHandler) lettuce.handler()).channelInitialized().toCompletableFuture();
     NewConnection limits = new NewConnection(handshake, names, time, connectTimeout);
     connection.pipeline().addBefore(lettuce.name(), null, limits).addFirst(limits.new FirstReply());
+    connection.pipeline().addLast(new HandshakeCommands(handshake));
   }
 
   @Override
