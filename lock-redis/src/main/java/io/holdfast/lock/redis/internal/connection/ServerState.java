@@ -128,11 +128,13 @@ final class ServerState {
 
   /** Records the loss of the connection. Returns false if the loss was known already. */
   synchronized boolean lost() {
+    // Requests that were refused for the silence get no further time.
+    long sinceNanos = clock.getAsLong() - (refusal() == null ? 0 : requestTimeout.toNanos());
     silence = null;
     if (outage != null) {
       return false;
     }
-    outage = new Outage(clock.getAsLong(), Failures.connectionLost(address));
+    outage = new Outage(sinceNanos, Failures.connectionLost(address));
     return true;
   }
 

@@ -91,6 +91,18 @@ class ServerStateTest {
   }
 
   @Test
+  void lostConnection_thatWasRefusedForItsSilence_staysRefused() {
+    connect();
+    timeOut(MAX_TIMEOUTS);
+    pass(MIN_SILENCE);
+
+    connection.deactivated();
+    state.lost();
+
+    assertThat(state.refusal()).hasMessageContaining("it was lost");
+  }
+
+  @Test
   void failedAttempt_givesItsReason_andDoesNotRestartTheTime() {
     connectAndLose();
     pass(TIMEOUT);
