@@ -45,7 +45,7 @@ import javax.management.ObjectName;
  */
 public final class LongOutage implements AutoCloseable {
 
-  /** On an idle machine, every client has by then stopped sending requests to its server. */
+  /** The time that a client on an idle machine needs to stop sending requests to its server. */
   private static final Duration SHORT = Duration.ofSeconds(6);
 
   private static final Duration CALL_INTERVAL = Duration.ofMillis(10);
@@ -139,27 +139,30 @@ public final class LongOutage implements AutoCloseable {
   /** What this JVM uses. The heap is only logged, because other tests leave garbage behind. */
   private record Resources(long requests, long threads, long files, long heapKilobytes) {
 
-    private static final Pattern REQUESTS =
-        Pattern.compile(
-            "(\\d+) +\\d+"
-                + " +(\\S+\\.ScriptCommand|io\\.lettuce\\.core\\.protocol\\.Command)(\\$\\d)?\\s");
+    private static long count(String histogram, String className) {
+      return Pattern.compile("(\\d+) +\\d+ +\\S+\\." + className + "(\\$\\d)?\\s")
+          .matcher(histogram)
+          .results()
+          .mapToLong(line -> Long.parseLong(line.group(1)))
+          .sum();
+    }
 
     static Resources measure() throws JMException {
-      Object liveObjects =
-          ManagementFactory.getPlatformMBeanServer()
-              .invoke(
-                  new ObjectName("com.sun.management:type=DiagnosticCommand"),
-                  "gcClassHistogram",
-                  new Object[] {null},
-                  new String[] {String[].class.getName()});
-      Matcher total = Pattern.compile("Total +\\d+ +(\\d+)").matcher((String) liveObjects);
+      String liveObjects =
+          (String)
+              ManagementFactory.getPlatformMBeanServer()
+                  .invoke(
+                      new ObjectName("com.sun.management:type=DiagnosticCommand"),
+                      "gcClassHistogram",
+                      new Object[] {null},
+                      new String[] {String[].class.getName()});
+      Matcher total = Pattern.compile("Total +\\d+ +(\\d+)").matcher(liveObjects);
       assertThat(total.find()).isTrue();
       return new Resources(
-          REQUESTS
-              .matcher((String) liveObjects)
-              .results()
-              .mapToLong(line -> Long.parseLong(line.group(1)))
-              .sum(),
+          count(liveObjects, "ScriptCommand")
+              + count(liveObjects, "protocol.Command")
+              // A timer keeps the answered commands of each topology refresh for some seconds.
+              - count(liveObjects, "TimedAsyncCommand"),
           Thread.getAllStackTraces().keySet().stream()
               // The number of threads for callbacks follows the load of the machine.
               .filter(thread -> !thread.getName().matches("tcp-link|.*callback.*"))
