@@ -192,6 +192,7 @@ class CancelledWorkTest extends LockFixture {
             });
   }
 
+  /** Has a lock of its own, because that lock is still held when the test ends. */
   @Test
   void innerTransactionThatCommits_keepsTheLockAfterTheRollbackOfTheOuterOne() {
     MemoryTransactions database = new MemoryTransactions(Mono.empty(), pause().then());
@@ -202,12 +203,12 @@ class CancelledWorkTest extends LockFixture {
         .withPropertyValues("holdfast.lock.shutdown.wait-for-holders=0s")
         .run(
             context -> {
-              Disposable call = context.getBean(Work.class).mono(2, () -> both).subscribe();
+              Disposable call = context.getBean(Work.class).mono(3, () -> both).subscribe();
               started.join();
               call.dispose();
 
               context.getBean(LockClient.class).lock("other").withLease(lease -> {});
-              assertThat(isFree("account:2")).isFalse();
+              assertThat(isFree("account:3")).isFalse();
             });
   }
 
