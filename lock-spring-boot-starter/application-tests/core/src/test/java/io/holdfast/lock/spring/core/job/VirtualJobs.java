@@ -183,6 +183,11 @@ abstract class VirtualJobs {
   }
 
   static void awaitResult(ConfigurableApplicationContext instance, Result result) {
-    await().untilAsserted(() -> assertThat(report(instance).lastRun().result()).isEqualTo(result));
+    await()
+        .untilAsserted(
+            () ->
+                assertThat(report(instance).lastRun())
+                    .isNotNull()
+                    .returns(result, JobReport.Run::result));
   }
 }
