@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Executors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.ThrowingConsumer;
 import org.springframework.core.task.support.TaskExecutorAdapter;
@@ -28,6 +29,7 @@ import org.springframework.web.context.request.async.WebAsyncManager;
 import org.springframework.web.context.request.async.WebAsyncUtils;
 
 /** Each order in which a request of Spring MVC and the work of its locked method can end. */
+@Tag("ci")
 class WebRequestEndTest extends LockFixture {
 
   static class Exports {
