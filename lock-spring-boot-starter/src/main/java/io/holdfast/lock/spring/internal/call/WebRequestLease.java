@@ -95,7 +95,14 @@ final class WebRequestLease
     if (!state.compareAndSet(State.RETURNED, State.RUNNING)) {
       throw new IllegalStateException("The request ended before its task began");
     }
-    outer = lease.enter();
+    try {
+      outer = lease.enter();
+    } catch (RuntimeException notHeld) {
+      state.set(State.CLOSED); // Spring does not call postProcess after this exception.
+      lease.failed(notHeld);
+      lease.close();
+      throw notHeld;
+    }
   }
 
   @Override

@@ -3,6 +3,8 @@ package io.holdfast.lock.spring.core.async;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.holdfast.lock.LeaseLostException;
+import io.holdfast.lock.LockClient;
 import io.holdfast.lock.spring.ActiveCalls;
 import io.holdfast.lock.spring.DistributedLock;
 import io.holdfast.lock.spring.HeldLock;
@@ -72,6 +74,7 @@ class WebRequestEndTest extends LockFixture {
   private final ServletRequestAttributes attributes = new ServletRequestAttributes(request);
   private final WebAsyncManager manager = WebAsyncUtils.getAsyncManager(request);
   private final Queue<Runnable> tasks = new ArrayDeque<>();
+  private LockClient client;
 
   /** Runs the test within a request, after which all locks must be released. */
   private void inRequest(ThrowingConsumer<Exports> test) {
@@ -83,6 +86,7 @@ class WebRequestEndTest extends LockFixture {
         .withBean(Exports.class)
         .run(
             context -> {
+              client = context.getBean(LockClient.class);
               RequestContextHolder.setRequestAttributes(attributes);
               try {
                 test.accept(context.getBean(Exports.class));
@@ -137,6 +141,24 @@ class WebRequestEndTest extends LockFixture {
                   tasks.remove().run();
                   return null;
                 }));
+
+    assertThat(steps).isEmpty();
+  }
+
+  /** A call that stays active would delay the next shutdown. */
+  @Test
+  void task_whoseLeaseIsLostBeforeItStarts_endsItsCall() {
+    List<String> steps = new ArrayList<>();
+
+    inRequest(
+        exports -> {
+          start(exports.task(() -> steps.add("started")));
+          forceRelease("export");
+          await().until(() -> client.admin().localLeases().isEmpty());
+          tasks.remove().run();
+          assertThat(manager.getConcurrentResult()).isInstanceOf(LeaseLostException.class);
+          endRequest();
+        });
 
     assertThat(steps).isEmpty();
   }
