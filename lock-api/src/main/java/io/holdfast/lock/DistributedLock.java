@@ -130,9 +130,8 @@ public interface DistributedLock {
    * Acquires the lock, runs the action, and releases the lock even if the action fails.
    *
    * <p>If this method returns normally, neither this client nor the release has detected a loss of
-   * the lease. A release cannot detect a loss on a quorum, or if the client {@linkplain
-   * LockOptions.Builder#retain retains} the lock. An action that must stop as soon as the lease is
-   * lost has to call {@link Lease#ensureHeld()}.
+   * the lease. {@link Lease#release()} lists when a release cannot detect a loss, as on a quorum.
+   * An action that must stop as soon as the lease is lost has to call {@link Lease#ensureHeld()}.
    *
    * @param action the action, which receives the lease
    * @param <E> the type of the checked exception

@@ -157,7 +157,8 @@ public interface Lease extends AutoCloseable {
    *
    * <p>If a key is deleted in Redis, the holder of a mutex, write lock or term notices within
    * milliseconds. This detection needs client tracking, and starts half a second after the lock was
-   * acquired. Readers and permit holders notice only at their next renewal.
+   * acquired. Readers and permit holders notice only at their next renewal. The action does not run
+   * for a loss that only the {@linkplain #release() release} finds.
    *
    * @param action receives the exception that {@link #ensureHeld()} would throw
    * @return this lease
@@ -175,6 +176,20 @@ public interface Lease extends AutoCloseable {
    * interruptible (the interrupt status is kept), and never throws. An unconfirmed release is
    * retried in the background until the lease time has passed. On an I/O thread of the client's
    * connection, this method does not wait, and returns {@link ReleaseResult#UNCONFIRMED}.
+   *
+   * <p>If the release finds that a valid lease no longer has its lock, the loss is logged, counted
+   * and recorded like any other, and {@link #ensureHeld()} throws {@link LeaseLostException}. The
+   * state stays {@link LeaseState#RELEASED}: no {@link #onLost} action runs, and no thread is
+   * interrupted. A release cannot prove a loss, and reports none:
+   *
+   * <ul>
+   *   <li>on a quorum;
+   *   <li>if its reply is lost, or arrives after the deadline of the lease;
+   *   <li>for a write lease whose downgrade is not confirmed;
+   *   <li>if it sends no request, because the client {@linkplain LockOptions.Builder#retain
+   *       retains} the lock or {@linkplain LockOptions.Builder#localHandover hands it over
+   *       locally}.
+   * </ul>
    */
   ReleaseResult release();
 
@@ -184,7 +199,8 @@ public interface Lease extends AutoCloseable {
   /**
    * Ends the lease now, but keeps the lock held until the delay has passed, for work that must not
    * be repeated too soon. The lock then expires on the server, so this process may stop earlier.
-   * Does not block. The stage completes when the backend has replied, and never fails.
+   * Does not block. The stage completes when the backend has replied, and never fails. A loss is
+   * reported as by {@link #release()}.
    *
    * <p>This default implementation releases the lock from this process instead.
    *

@@ -54,9 +54,8 @@ public interface ReentrantDistributedLock extends Lock {
    * @throws LeaseLostException if the lease was lost while the thread held the lock; thrown by the
    *     last {@code unlock()}, after the hold has ended. Nested calls also throw this exception
    *     once the thread has seen the loss, by locking again or by a hold count of zero. Another
-   *     client may have had the lock in the meantime. A loss that only the release could detect is
-   *     noticed only on a single Redis deployment, and not for a {@linkplain
-   *     LockOptions.Builder#retain retained} lock
+   *     client may have had the lock in the meantime. {@link Lease#release()} lists when a release
+   *     cannot detect a loss, as on a quorum
    * @throws IllegalMonitorStateException if the current thread does not hold the lock. Also thrown
    *     after a loss if the thread has since lost 100 other locks without unlocking
    */

@@ -119,6 +119,12 @@ final class CompositeEvents implements LockEvents {
     }
 
     @Override
+    public void lostAtRelease(LossReason reason) {
+      first.lostAtRelease(reason);
+      second.lostAtRelease(reason);
+    }
+
+    @Override
     public void released(ReleaseResult result) {
       first.released(result);
       second.released(result);

@@ -87,6 +87,15 @@ final class FlightRecorderEvents implements LockEvents {
     public void lost(LossReason reason) {
       hold.outcome = "lost";
       hold.commit();
+      recordLoss(reason);
+    }
+
+    @Override
+    public void lostAtRelease(LossReason reason) {
+      recordLoss(reason);
+    }
+
+    private void recordLoss(LossReason reason) {
       LockLoss loss = new LockLoss();
       loss.lockName = hold.lockName;
       loss.lockType = hold.lockType;

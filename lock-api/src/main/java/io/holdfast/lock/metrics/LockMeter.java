@@ -31,7 +31,10 @@ public enum LockMeter {
    */
   RETAINED("holdfast.lock.retained", Meter.Type.LONG_TASK_TIMER),
 
-  /** The number and hold time of leases that have ended. {@code end}: released or lost. */
+  /**
+   * The number and hold time of leases that have ended. {@code end}: released or lost. A loss that
+   * only the release finds counts as released here, and also in {@link #LOST}.
+   */
   HOLD("holdfast.lock.hold", Meter.Type.TIMER, "end"),
 
   /** Renewals. {@code result}: renewed or failed; failed renewals are retried. */

@@ -96,6 +96,11 @@ final class MeteredEvents implements LockEvents {
     }
 
     @Override
+    public void lostAtRelease(LossReason reason) {
+      Objects.requireNonNull(meters.lost.get(reason)).increment();
+    }
+
+    @Override
     public void givenBack() {
       held.stop();
       since.stop(meters.heldUntilReleased);

@@ -123,11 +123,17 @@ public interface LockEvents {
     /** Called when a renewal has failed. The renewal is retried. */
     default void renewalFailed() {}
 
-    /** Called once, if the lease was lost before the release. */
+    /** Called once, if a loss was detected before the release. */
     default void lost(LossReason reason) {}
 
-    /** Called once, if the holder released a valid lease. */
+    /** Called once, if the holder released a lease that was not known to be lost. */
     default void givenBack() {}
+
+    /**
+     * Called once, after {@link #givenBack()}, if the reply to the release shows that the lease had
+     * already been lost. {@link #lost} is not called for such a lease.
+     */
+    default void lostAtRelease(LossReason reason) {}
 
     /** Called for the result of each release; there may be several. */
     default void released(ReleaseResult result) {}

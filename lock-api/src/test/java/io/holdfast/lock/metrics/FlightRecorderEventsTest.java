@@ -175,6 +175,20 @@ class FlightRecorderEventsTest {
     assertThat(losses.get(0).getString("reason")).isEqualTo("gone");
   }
 
+  @Test
+  void loss_thatOnlyTheReleaseFinds_isRecorded() throws IOException {
+    List<RecordedEvent> losses =
+        record(
+            LOSS,
+            () -> {
+              Lease lease = acquire("order:42");
+              store.delete("order:42");
+              lease.release();
+            });
+
+    assertThat(losses).extracting(loss -> loss.getString("reason")).containsExactly("gone");
+  }
+
   // ---- no recording
 
   @Test

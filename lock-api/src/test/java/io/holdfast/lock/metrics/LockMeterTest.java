@@ -264,4 +264,16 @@ class LockMeterTest {
     assertThat(count(LockMeter.RELEASES, "result", "already_released")).isEqualTo(1);
     assertThat(count(LockMeter.RELEASES, "result", "not_owner")).isEqualTo(1);
   }
+
+  @Test
+  void loss_thatOnlyTheReleaseFinds_isCounted_withoutASecondHoldTime() {
+    Lease lease = fixture.acquire();
+    fixture.store.delete(NAME);
+
+    lease.release();
+
+    assertThat(count(LockMeter.LOST, "reason", "gone")).isOne();
+    assertThat(meter(LockMeter.HOLD, "end", "released").timer().count()).isOne();
+    assertThat(meter(LockMeter.HOLD, "end", "lost").timer().count()).isZero();
+  }
 }

@@ -234,7 +234,9 @@ public final class LeaseHandle implements GrantedLease {
   public CompletionStage<ReleaseResult> beginReleaseAfter(Duration delay) {
     DelayedRelease release = new DelayedRelease(lease.grant(), delay);
     lease.clear();
-    return lease.endWith(release::start) ? release.result() : beginRelease();
+    return lease.endWith(release::start)
+        ? release.result().thenApply(lease::detectLoss)
+        : beginRelease();
   }
 
   /** Ends the lease without a request. The backend keeps the lock for the rest of its time. */

@@ -410,7 +410,7 @@ public final class ManagedLease extends PhantomReference<Lease> implements Grant
     grant.lock.on(
         after -> {
           if (endAsReleased(after)) {
-            grant.lock.onReleased(grant, released -> onReleased(released, result), after);
+            grant.lock.onReleased(grant, reply -> reportRelease(detectLoss(reply), result), after);
           } else {
             after.add(() -> reportRelease(resultAfterEnd(), result));
           }
@@ -445,12 +445,25 @@ public final class ManagedLease extends PhantomReference<Lease> implements Grant
     return true;
   }
 
-  private void onReleased(ReleaseResult released, CompletableFuture<ReleaseResult> result) {
+  /**
+   * Reports a loss if the result of the first release proves one, and returns that result. The
+   * state stays RELEASED, because an interrupt or a callback would now disturb the holder's later
+   * work.
+   */
+  ReleaseResult detectLoss(ReleaseResult released) {
     boolean isGone = released == ReleaseResult.EXPIRED;
-    if ((isGone || released == ReleaseResult.NOT_OWNER) && grant.releaseProvesLoss()) {
-      end = new End(RELEASED.how(), isGone ? LossReason.GONE : LossReason.NOT_OWNER, false);
+    boolean isMissing = isGone || released == ReleaseResult.NOT_OWNER;
+    // After the deadline, the lock may have expired while the release was in flight.
+    if (isMissing && grant.releaseProvesLoss() && !isExpired()) {
+      LossReason reason = isGone ? LossReason.GONE : LossReason.NOT_OWNER;
+      grant.lock.on(
+          after -> {
+            end = new End(RELEASED.how(), reason, false);
+            after.add(() -> events().lostAtRelease(reason));
+            after.add(() -> engine().losses.lost(() -> lossException(reason)));
+          });
     }
-    reportRelease(released, result);
+    return released;
   }
 
   private void reportRelease(ReleaseResult released, CompletableFuture<ReleaseResult> result) {

@@ -213,7 +213,7 @@ public final class NamedLock {
   /** Starts a lease that no waiter has requested. Returns null if this is no longer in use. */
   @Nullable LeaseHandle lease(
       LeaseKey key, LockOptions options, @Nullable Thread thread, Granted reply) {
-    Grant grant = new Grant(this, key, options, reply, false, false);
+    Grant grant = new Grant(this, key, options, reply, /* hasLostReply= */ false);
     AtomicReference<LeaseHandle> lease = new AtomicReference<>();
     on(after -> lease.set(isInUse() ? lend(grant, options, thread, reply, after) : null));
     return lease.get();

@@ -43,6 +43,11 @@ final class Hold {
       return state().isLive();
     }
 
+    /** Returns whether only the release has found that the lease was lost. */
+    boolean isLostAtRelease() {
+      return state() == LeaseState.RELEASED && lease.managedLease().lossReason() != null;
+    }
+
     /** Returns the exception for the loss of the lease, or null if it was not lost. */
     @Nullable LeaseLostException loss() {
       LossReason reason = lease.managedLease().lossReason();

@@ -130,7 +130,9 @@ final class ReentrantView implements ReentrantDistributedLock {
     if (throwsOnLoss) {
       hold.leases.forEach(ReentrantView::throwIfLost);
     }
-    if (result != ReleaseResult.RELEASED) {
+    // A release that finds a loss logs its own warning.
+    if (result != ReleaseResult.RELEASED
+        && hold.leases.stream().noneMatch(PartLease::isLostAtRelease)) {
       LOG.warn("unlock() did not cleanly release lock '{}': {}", lock.name(), result);
     }
   }

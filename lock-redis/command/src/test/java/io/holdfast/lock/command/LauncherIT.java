@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.holdfast.lock.LockClient;
 import io.holdfast.server.embedded.InMemoryRedis;
 import io.holdfast.server.testing.RealRedis;
+import io.holdfast.server.testing.RespClient;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -28,6 +29,8 @@ import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The built command as a process: one test for each fact that needs one. */
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
@@ -158,6 +161,29 @@ class LauncherIT {
     assertThat(await().output()).isEqualTo("clean\n");
     assertThat(ProcessTree.isRunning(worker)).isFalse();
     assertThat(isHeld("group")).isFalse();
+  }
+
+  /** Without client tracking and before the first renewal, only the release can find the loss. */
+  @ParameterizedTest
+  @ValueSource(strings = {"", "--min-hold 1h"})
+  @Tag("slow")
+  void loss_thatOnlyTheReleaseFinds_isPrintedOnce_andKeepsTheStatus(String option)
+      throws Exception {
+    try (InMemoryRedis server = InMemoryRedis.start();
+        RespClient operator = RespClient.connect(server.port())) {
+      operator.command("ACL", "SETUSER", "default", "-client|tracking");
+      folder.write("job.sh", "echo > ready; " + AWAIT_TEST + "; exit 7");
+      startUntil(
+          "ready",
+          "HOLDFAST_REDIS_URI=%s holdfast run --ttl 1h %s gone -- sh job.sh"
+              .formatted(server.uri(), option));
+
+      operator.command("DEL", "holdfast:{gone}");
+      folder.write("proceed", "");
+
+      assertThat(await().status()).isEqualTo(7);
+      assertThat(folder.read("errors")).containsOnlyOnce("was lost because");
+    }
   }
 
   @Test

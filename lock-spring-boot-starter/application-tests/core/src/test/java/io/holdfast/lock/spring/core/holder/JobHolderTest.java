@@ -57,6 +57,10 @@ class JobHolderTest extends HolderContract {
 
   @Override
   Way way(ApplicationContext context) {
+    return scheduledRun(context);
+  }
+
+  static Way scheduledRun(ApplicationContext context) {
     Runnable task = context.getBean(ManualScheduler.class).task;
     return (name, work) -> call(task, work);
   }

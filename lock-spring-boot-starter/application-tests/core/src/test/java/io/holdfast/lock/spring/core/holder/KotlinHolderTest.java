@@ -20,7 +20,7 @@ class KotlinHolderTest extends HolderContract {
   }
 
   /** In Kotlin: {@code runBlocking { lock.withLock { work.run() } }}. */
-  private static void withLock(DistributedLock lock, Runnable work) throws InterruptedException {
+  static void withLock(DistributedLock lock, Runnable work) throws InterruptedException {
     BuildersKt.<Unit>runBlocking(
         EmptyCoroutineContext.INSTANCE,
         (outer, caller) ->
