@@ -39,7 +39,7 @@ public interface DistributedReadWriteLock {
   /**
    * Replaces a write lease by a read lease in one step, so that no other writer can acquire the
    * lock in between. Readers at the head of the queue are served at the same time. Blocks for at
-   * most one request timeout, and is not interruptible.
+   * most one request timeout, or three on a quorum, and is not interruptible.
    *
    * @param writeLease a lease of this lock's write lock, which this method releases
    * @return the read lease, with a new fencing token; the caller must close this lease

@@ -9,6 +9,9 @@ package io.holdfast.lock;
  * requests, that waiter does not block others.
  *
  * <p>A semaphore is independent of a mutex with the same name.
+ *
+ * <p>On a quorum, the capacity is at most 10,000, and the order of the waiters is approximate.
+ * Permits that are granted at the same time can have equal fencing tokens.
  */
 public interface DistributedSemaphore {
 
@@ -52,6 +55,7 @@ public interface DistributedSemaphore {
    *
    * @param capacity 1 or more
    * @throws LockUnavailableException if the backend did not reply; the change may have been made
+   * @throws UnsupportedOperationException on a quorum
    */
   void changeCapacity(int capacity);
 }

@@ -21,7 +21,29 @@ import org.jspecify.annotations.Nullable;
 public interface SynchronizerBackend {
 
   /**
-   * Replaces a grant with another grant in a single step, if the first grant still exists.
+   * Returns whether the backend supports a family, which by default it does. Without {@code
+   * ELECTION}, an election is the mutex of its name.
+   *
+   * @param family any family but {@code MUTEX}
+   */
+  default boolean supports(Family family) {
+    return true;
+  }
+
+  /** Returns whether the backend supports {@link #changeCapacity}, which by default it does. */
+  default boolean supportsCapacityChange() {
+    return true;
+  }
+
+  /** Returns the largest capacity of a semaphore. By default, there is no limit. */
+  default int maxCapacity() {
+    return Integer.MAX_VALUE;
+  }
+
+  /**
+   * Replaces a grant with another grant in a single step, if the first grant still exists. A quorum
+   * has no such step: if the replacement has the {@linkplain io.holdfast.lock.Guarantee.Quorum
+   * guarantee of a quorum}, the engine releases the first grant afterwards.
    *
    * @param held the grant that is released
    * @param replacement the grant that replaces it, which must not need more permits

@@ -7,14 +7,15 @@ import io.holdfast.lock.LeaderElection.Candidate;
 import io.holdfast.lock.LockOptions;
 import io.holdfast.lock.engine.runtime.Engine;
 import io.holdfast.lock.spi.LockKind;
+import io.holdfast.lock.spi.LockKind.Family;
 import io.holdfast.lock.spi.SynchronizerBackend;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * The default implementation. The leader holds a lock of the election. If the backend supports only
- * mutexes, this is the mutex with the same name, and its holder cannot be read.
+ * The default implementation. The leader holds a lock of the election. If the backend has no such
+ * locks, this is the mutex with the same name, and its holder cannot be read.
  */
 final class DefaultLeaderElection implements LeaderElection {
 
@@ -24,8 +25,14 @@ final class DefaultLeaderElection implements LeaderElection {
   private final DefaultDistributedLock leaderLock;
 
   DefaultLeaderElection(LockFactory locks, String name, LockOptions options) {
-    LockKind kind =
-        locks.engine.backend.synchronizers().isPresent() ? LockKind.LEADERSHIP : LockKind.MUTEX;
+    boolean hasElections =
+        locks
+            .engine
+            .backend
+            .synchronizers()
+            .filter(all -> all.supports(Family.ELECTION))
+            .isPresent();
+    LockKind kind = hasElections ? LockKind.LEADERSHIP : LockKind.MUTEX;
     this.engine = locks.engine;
     this.leaderLock =
         new DefaultDistributedLock(
@@ -44,7 +51,8 @@ final class DefaultLeaderElection implements LeaderElection {
   }
 
   private SynchronizerBackend synchronizers() {
-    return engine.requireSynchronizers("reading the leader of an election");
+    return engine.requireSynchronizers(
+        Family.ELECTION, "reading the leader of an election", "admin().inspect(name)");
   }
 
   @Override

@@ -61,6 +61,9 @@ final class DefaultSemaphore implements DistributedSemaphore {
   @Override
   public void changeCapacity(int capacity) {
     LockKind.permits(1, capacity); // Throws if the capacity is invalid.
+    if (!backend.supportsCapacityChange()) {
+      throw engine.unsupported("changeCapacity", "the new capacity in semaphore() on all clients");
+    }
     engine.invokeAndWait(name, () -> backend.changeCapacity(name, capacity));
   }
 }

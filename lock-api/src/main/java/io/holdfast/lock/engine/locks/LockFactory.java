@@ -10,6 +10,7 @@ import io.holdfast.lock.LockOptions;
 import io.holdfast.lock.engine.lease.NamedLocks;
 import io.holdfast.lock.engine.runtime.Engine;
 import io.holdfast.lock.spi.LockKind;
+import io.holdfast.lock.spi.LockKind.Family;
 import io.holdfast.lock.spi.SynchronizerBackend;
 import java.time.Duration;
 import java.util.Collection;
@@ -19,6 +20,8 @@ import java.util.Collection;
  * accept. These objects have no state, which is in the parts that they get from here.
  */
 public final class LockFactory {
+
+  private static final String ONE_REDIS = "a client for a single Redis";
 
   final Engine engine;
   final NamedLocks named;
@@ -58,13 +61,19 @@ public final class LockFactory {
 
   public DistributedReadWriteLock readWriteLock(String name, LockOptions options) {
     checkLeaseTime(options);
-    engine.requireSynchronizers("read-write locks");
+    engine.requireSynchronizers(Family.READ_WRITE, "read-write locks", ONE_REDIS);
     return new DefaultReadWriteLock(this, LockNameValidator.requireValid(name), options);
   }
 
   public DistributedSemaphore semaphore(String name, int capacity, LockOptions options) {
     checkLeaseTime(options);
-    SynchronizerBackend synchronizers = engine.requireSynchronizers("semaphores");
+    SynchronizerBackend synchronizers =
+        engine.requireSynchronizers(Family.SEMAPHORE, "semaphores", ONE_REDIS);
+    if (capacity > synchronizers.maxCapacity()) {
+      throw new IllegalArgumentException(
+          "capacity must be at most %s at %s, was %s"
+              .formatted(synchronizers.maxCapacity(), engine.backend.description(), capacity));
+    }
     return new DefaultSemaphore(
         this,
         synchronizers,
@@ -74,7 +83,8 @@ public final class LockFactory {
   }
 
   public DistributedLatch latch(String name, int count, Duration keptFor) {
-    SynchronizerBackend synchronizers = engine.requireSynchronizers("latches");
+    SynchronizerBackend synchronizers =
+        engine.requireSynchronizers(Family.LATCH, "latches", ONE_REDIS);
     return new DefaultLatch(
         engine, latchWaiters, synchronizers, DefaultLatch.key(name, count, keptFor));
   }
