@@ -44,6 +44,12 @@ public final class Cleanup {
    */
   public static final Duration REPEAT_DELAY = Duration.ofSeconds(1);
 
+  /**
+   * A paused server runs an unanswered request when it resumes, and the lease begins only then. So
+   * its release is retried at least for as long as a backend keeps a silent connection.
+   */
+  private static final Duration LONGEST_PAUSE = Duration.ofMinutes(1);
+
   /** Enough to keep the server busy while the client handles a reply. */
   private static final int BATCHED_RELEASES_IN_FLIGHT = 1_024;
 
@@ -358,7 +364,8 @@ public final class Cleanup {
     ReleaseRetry(LeaseKey key, boolean isRepeated) {
       this.key = key;
       this.isRepeated = isRepeated;
-      this.expiresAt = timers.nanoTime() + key.leaseTime().toNanos();
+      long pauseNanos = isRepeated ? LONGEST_PAUSE.toNanos() : 0;
+      this.expiresAt = timers.nanoTime() + Math.max(key.leaseTime().toNanos(), pauseNanos);
       this.retryTimer = timers.newTimer(() -> send(retryLimiter));
       this.pending = expectRelease(); // Last, because nothing would end it if this throws.
     }
