@@ -21,7 +21,7 @@ final class ParameterInName {
 
   private static final Pattern REFERENCE =
       Pattern.compile("(?U)\\{#?(\\w[\\w.()]*)}|#(\\w+(?:\\.\\w+(?:\\(\\))?)*)");
-  private static final Pattern VARIABLE = Pattern.compile("(?U)#\\w+");
+  private static final Pattern VARIABLE = Pattern.compile("(?U)#(\\w+)");
 
   /** The same for all methods, so that methods with equal values still share a lock. */
   private static final String DEFAULT_NAME = "lock";
@@ -41,7 +41,8 @@ final class ParameterInName {
     String key = template.substring(start);
     List<String> keys = declared.keys().isEmpty() ? List.of(key) : declared.keys();
     if (!declared.keys().isEmpty()
-        && keys.stream().allMatch(each -> variables(each).containsAll(variables(key)))) {
+        && keys.stream()
+            .allMatch(each -> variables(each, method).containsAll(variables(key, method)))) {
       return Optional.empty(); // The name is only a label, and the keys have the values.
     }
     String list =
@@ -57,14 +58,24 @@ final class ParameterInName {
                 method.hasParameterNames() ? "" : ", and compile with -parameters"));
   }
 
-  private static List<String> variables(String key) {
-    return VARIABLE.matcher(key).results().map(MatchResult::group).toList();
+  /** Returns the variables of a key, with one spelling for each parameter. */
+  private static List<String> variables(String key, LockedMethod method) {
+    return VARIABLE
+        .matcher(withPositions(key, method))
+        .results()
+        .map(found -> found.group(1))
+        .map(name -> method.indexOf(name) < 0 ? name : "p" + method.indexOf(name))
+        .toList();
+  }
+
+  private static String withPositions(String text, LockedMethod method) {
+    String arguments = method.indexOf("args") < 0 ? "#(?:root\\.)?args" : "#root\\.args";
+    return text.replaceAll(arguments + "\\[(\\d+)]", "#p$1");
   }
 
   /** Returns the name in the syntax of a key. */
   private static String template(String declared, LockedMethod method) {
-    String arguments = method.indexOf("args") < 0 ? "#(?:root\\.)?args" : "#root\\.args";
-    String name = declared.replaceAll(arguments + "\\[(\\d+)]", "#p$1");
+    String name = withPositions(declared, method);
     String template =
         REFERENCE
             .matcher(name)

@@ -117,9 +117,21 @@ class ParameterInNameTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"/orders/{id}, #{#id}", "{account}, #{#account.owner}"})
+  @CsvSource({
+    "/orders/{id}, #{#id}",
+    "{account}, #{#account.owner}",
+    "/users/{id}, #{#p0}",
+    "/users/{id}, #{#a0}",
+    "/users/{id}, #{#root.args[0]}",
+    "/users/{0}, #{#id}"
+  })
   void label_ofAKeyThatUsesTheParameter_needsNoCorrection(String name, String key) {
     assertThat(correction(SHIP, name, key)).isEmpty();
+  }
+
+  @Test
+  void label_ofAKeyWithThePositionOfAnotherParameter_isCorrected() {
+    assertThat(correction(SHIP, "/users/{id}", "#{#p1}")).isPresent();
   }
 
   @Test
