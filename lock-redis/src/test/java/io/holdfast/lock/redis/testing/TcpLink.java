@@ -35,11 +35,11 @@ public final class TcpLink implements AutoCloseable {
   private static final InetAddress LOOPBACK = InetAddress.getLoopbackAddress();
 
   private final int port = FreePort.next();
-  private final int serverPort;
   private final Set<Socket> sockets = ConcurrentHashMap.newKeySet();
   private final Set<Socket> silent = ConcurrentHashMap.newKeySet();
   private final List<Socket> queued = new ArrayList<>();
   private final AtomicInteger accepted = new AtomicInteger();
+  private volatile int serverPort;
   private volatile boolean isClosing;
   private ServerSocket listener;
   private Thread acceptor;
@@ -78,6 +78,12 @@ public final class TcpLink implements AutoCloseable {
     } else {
       sockets.forEach(TcpLink::close);
     }
+  }
+
+  /** Gives this address to another server, and closes the connections to the former server. */
+  public void reassign(int otherPort) {
+    serverPort = otherPort;
+    List.copyOf(sockets).forEach(TcpLink::close);
   }
 
   /** Ends the outage. */

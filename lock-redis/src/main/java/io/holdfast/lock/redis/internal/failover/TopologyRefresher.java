@@ -41,7 +41,8 @@ import reactor.util.context.Context;
  *
  * <p>Lettuce refreshes its topology after a redirect or a failed reconnect, but then waits for
  * every node until the connect timeout, including the one that does not reply. This class queries
- * all nodes and uses the first reply that includes a later failover than the current topology.
+ * all nodes and uses the first reply that includes a later failover than the current topology, or a
+ * new address of a lost master. It ignores a node of another cluster that has got a known address.
  *
  * <p>It also reports the changes that Lettuce finds, such as a slot that has moved to a new node.
  */
@@ -123,6 +124,10 @@ public final class TopologyRefresher implements FailureListener {
 
   @Override
   public void onFailure(Reason reason, BackendException cause) {
+    keepSearching();
+  }
+
+  private void keepSearching() {
     lastFailureAt = time.nanoTime();
     if (searching.compareAndSet(false, true)) {
       search();
@@ -185,6 +190,11 @@ public final class TopologyRefresher implements FailureListener {
    */
   @Override
   public void onClusterDown() {
+    refresh();
+  }
+
+  /** Starts Lettuce's own refresh, which also tries the seed addresses. */
+  private void refresh() {
     if (refreshing.compareAndSet(false, true)) {
       // Not on the I/O thread, because Lettuce may look up host names first.
       CompletableFuture.completedStage(client)
@@ -203,6 +213,10 @@ public final class TopologyRefresher implements FailureListener {
       return;
     }
     time.schedule(RETRY_DELAY, this::search); // First, so that the search goes on whatever fails.
+    if (connection.getPartitions().stream()
+        .allMatch(node -> pendingRequests.contains(node.getNodeId()))) {
+      refresh(); // All nodes are silent, so none can report a new address.
+    }
     connection.getPartitions().forEach(this::request);
   }
 
@@ -217,9 +231,26 @@ public final class TopologyRefresher implements FailureListener {
     }
   }
 
-  private CompletionStage<String> nodesReportedBy(RedisClusterNode node) {
+  private CompletionStage<Partitions> nodesReportedBy(RedisClusterNode node) {
     return ClusterConnection.connectionTo(connection, node)
-        .thenCompose(TopologyRefresher::nodesReportedOn);
+        .thenCompose(TopologyRefresher::nodesReportedOn)
+        .thenApply(reply -> requireOwnCluster(node, ClusterPartitionParser.parse(reply)));
+  }
+
+  private Partitions requireOwnCluster(RedisClusterNode node, Partitions reported) {
+    if (isSameCluster(reported, connection.getPartitions())) {
+      return reported;
+    }
+    if (!node.getSlots().isEmpty()) { // The master is lost, although no request fails.
+      keepSearching();
+      refresh();
+    }
+    throw BackendException.transientFailure("the node belongs to another cluster", null);
+  }
+
+  /** Returns whether two topologies share a node ID, because a cluster has no ID of its own. */
+  public static boolean isSameCluster(Partitions one, Partitions other) {
+    return one.stream().anyMatch(node -> other.getPartitionByNodeId(node.getNodeId()) != null);
   }
 
   /** Fails without a connection, because Lettuce would keep the request until it has one. */
@@ -229,9 +260,11 @@ public final class TopologyRefresher implements FailureListener {
         : CompletableFuture.failedStage(Failures.connectionLost("the node"));
   }
 
-  private void update(String nodes) {
+  private void update(Partitions reported) {
+    for (String server : lostServers.keySet()) {
+      masterAt(server).ifPresent(master -> updateAddress(master, reported));
+    }
     Partitions current = connection.getPartitions();
-    Partitions reported = ClusterPartitionParser.parse(nodes);
     synchronized (this) {
       if (lastFailover(reported) <= lastFailover(current)) {
         return;
@@ -241,6 +274,30 @@ public final class TopologyRefresher implements FailureListener {
     }
     LOG.info("The cluster has replaced a master");
     onChanged.run();
+  }
+
+  /** A new address changes no epoch, and Lettuce's refresh would first wait for the old address. */
+  private void updateAddress(RedisClusterNode master, Partitions reported) {
+    RedisClusterNode seen = reported.getPartitionByNodeId(master.getNodeId());
+    if (seen != null && hasMoved(master.getUri(), seen)) {
+      master.setUri(withAddress(master.getUri(), seen.getUri()));
+      connection.setPartitions(connection.getPartitions()); // Closes the old connection.
+      onChanged.run();
+    }
+  }
+
+  /** Only a peer that reaches a node knows its address. The node itself may report a former one. */
+  static boolean hasMoved(RedisURI known, RedisClusterNode seen) {
+    RedisURI uri = seen.getUri();
+    return seen.isConnected()
+        && !seen.is(RedisClusterNode.NodeFlag.MYSELF)
+        && !seen.is(RedisClusterNode.NodeFlag.EVENTUAL_FAIL)
+        && uri != null
+        && (!known.getHost().equals(uri.getHost()) || known.getPort() != uri.getPort());
+  }
+
+  private static RedisURI withAddress(RedisURI like, RedisURI uri) {
+    return RedisURI.builder(like).withHost(uri.getHost()).withPort(uri.getPort()).build();
   }
 
   /**
@@ -276,8 +333,7 @@ public final class TopologyRefresher implements FailureListener {
         node.setUri(known.getUri());
         nodes.add(node);
       } else if (uri != null && uri.getHost() != null && !uri.getHost().isEmpty()) {
-        RedisURI like = current.iterator().next().getUri();
-        node.setUri(RedisURI.builder(like).withHost(uri.getHost()).withPort(uri.getPort()).build());
+        node.setUri(withAddress(current.iterator().next().getUri(), uri));
         nodes.add(node);
       }
     }

@@ -1,6 +1,7 @@
 package io.holdfast.lock.redis.internal.startup;
 
 import static io.holdfast.lock.redis.internal.failover.ClusterInbox.hasSlots;
+import static io.holdfast.lock.redis.internal.failover.TopologyRefresher.isSameCluster;
 
 import io.holdfast.lock.engine.runtime.Stages;
 import io.holdfast.lock.redis.internal.address.HostNames;
@@ -20,6 +21,7 @@ import io.lettuce.core.ScriptOutputType;
 import io.lettuce.core.api.StatefulRedisConnection;
 import io.lettuce.core.cluster.RedisClusterClient;
 import io.lettuce.core.cluster.models.partitions.Partitions;
+import io.lettuce.core.cluster.topology.ClusterTopologyRefresh;
 import io.lettuce.core.codec.StringCodec;
 import io.lettuce.core.resource.ClientResources;
 import io.netty.channel.ChannelOption;
@@ -30,8 +32,10 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
@@ -40,17 +44,20 @@ import reactor.core.publisher.Mono;
 final class ClusterClient extends RedisClusterClient implements NodeTrials {
 
   /** Long enough for the first retransmission of TCP, which comes after a second. */
-  private static final Duration TCP_TIMEOUT = Duration.ofMillis(1_500);
+  static final Duration TCP_TIMEOUT = Duration.ofMillis(1_500);
 
   private static final Duration PAUSE_AFTER_REFUSAL = Duration.ofSeconds(10);
 
   private final Duration attemptTimeout;
   private final RedisClient trials;
+  private final Iterable<RedisURI> seeds;
+  private final AtomicBoolean isRefreshFailing = new AtomicBoolean();
   private volatile boolean hasConnected;
   private volatile long refreshPausedUntil = System.nanoTime();
 
   ClusterClient(ClientResources resources, List<RedisURI> uris, ConnectionOptions options) {
     super(resources, uris);
+    this.seeds = getTopologyRefreshSource();
     this.attemptTimeout = Collections.max(List.of(TCP_TIMEOUT, options.requestTimeout()));
     this.trials =
         new AsyncOnlyClient(
@@ -94,6 +101,9 @@ final class ClusterClient extends RedisClusterClient implements NodeTrials {
    * Pauses while all nodes refuse this client, as they do after a change of the password. Failed
    * reconnects would cause a refresh each second, which logs a stack trace for each node. A node
    * that cannot be reached may have moved, which only a refresh would show.
+   *
+   * <p>Of a series of failed refreshes, only the first fails its stage, because Lettuce logs the
+   * stack traces of each failure.
    */
   @Override
   public CompletionStage<Void> refreshPartitionsAsync() {
@@ -101,11 +111,15 @@ final class ClusterClient extends RedisClusterClient implements NodeTrials {
       return CompletableFuture.completedStage(null);
     }
     return super.refreshPartitionsAsync()
-        .whenComplete(
+        .handle(
             (refreshed, failure) -> {
               if (failure != null && isRefusal(Stages.unwrap(failure))) {
                 refreshPausedUntil = System.nanoTime() + PAUSE_AFTER_REFUSAL.toNanos();
               }
+              if (!isRefreshFailing.getAndSet(failure != null) && failure != null) {
+                throw new CompletionException(Stages.unwrap(failure));
+              }
+              return refreshed;
             });
   }
 
@@ -126,6 +140,26 @@ final class ClusterClient extends RedisClusterClient implements NodeTrials {
               nodes.forEach(node -> node.getUri().setSsl(getFirstUri().isSsl()));
               return nodes;
             });
+  }
+
+  /**
+   * Accepts another cluster only from the seed addresses, where a cluster may be created again.
+   * Lettuce tries them when the addresses of the known nodes have given no report.
+   */
+  @Override
+  @SuppressWarnings("ReferenceEquality") // Lettuce tells the two lists apart in the same way.
+  protected ClusterTopologyRefresh createTopologyRefresh() {
+    ClusterTopologyRefresh refresh = super.createTopologyRefresh();
+    return (sources, timeout, discovery) ->
+        refresh
+            .loadViews(sources, timeout, discovery)
+            .thenApply(reports -> sources == seeds ? reports : ofOwnCluster(reports));
+  }
+
+  private Map<RedisURI, Partitions> ofOwnCluster(Map<RedisURI, Partitions> reports) {
+    Map<RedisURI, Partitions> own = new LinkedHashMap<>(reports);
+    own.values().removeIf(report -> !isSameCluster(report, getPartitions()));
+    return own;
   }
 
   /**

@@ -9,6 +9,7 @@ import io.lettuce.core.cluster.models.partitions.RedisClusterNode;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** How a reply to {@code CLUSTER NODES} becomes the topology of the client. */
@@ -50,5 +51,25 @@ class TopologyRefresherTest {
     assertThat(topologyAfter(KNOWN + "\n" + node))
         .extracting(RedisClusterNode::getNodeId)
         .containsExactly("a");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          a 10.0.0.2:6379@16379 master - 0 0 1 connected        | true
+          a 10.0.0.1:6380@16380 master - 0 0 1 connected        | true
+          a 10.0.0.1:6379@16379 master - 0 0 1 connected        | false
+          a 10.0.0.2:6379@16379 master - 0 0 1 disconnected     | false
+          a 10.0.0.2:6379@16379 master,fail? - 0 0 1 connected  | false
+          a 10.0.0.2:6379@16379 myself,master - 0 0 1 connected | false
+          a :0@0 master,noaddr - 0 0 1 connected                | false
+          """)
+  void newAddress_countsOnlyFromAPeerThatReachesIt(String line, boolean hasMoved) {
+    RedisClusterNode seen = ClusterPartitionParser.parse(line).getPartition(0);
+
+    assertThat(TopologyRefresher.hasMoved(RedisURI.create("10.0.0.1", 6379), seen))
+        .isEqualTo(hasMoved);
   }
 }
