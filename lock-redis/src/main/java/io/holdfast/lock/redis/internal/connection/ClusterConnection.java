@@ -38,8 +38,8 @@ import org.slf4j.LoggerFactory;
 public final class ClusterConnection extends CommandConnection {
 
   private static final Logger LOG = LoggerFactory.getLogger(ClusterConnection.class);
-  private static final Duration GRACE_PERIOD = Duration.ofMillis(200);
-  private static final Duration TRIAL_INTERVAL = Duration.ofSeconds(1);
+  static final Duration GRACE_PERIOD = Duration.ofMillis(200);
+  static final Duration TRIAL_INTERVAL = Duration.ofSeconds(1);
 
   private final StatefulRedisClusterConnection<String, String> connection;
   private final ClockStepDetector clockWithoutMaster;

@@ -81,12 +81,15 @@ public final class Master implements ScriptExecutor, RedisNode, Reconnector.Owne
     this.endpoint = endpoint;
     this.lastFailure = BackendException.transientFailure("not connected yet", null);
     NettyTimeSource time = new NettyTimeSource(endpoint.client().getResources().timer());
-    Duration share = connectTimeout.dividedBy(MAX_CONCURRENT_ATTEMPTS);
-    Duration overlap =
-        share.compareTo(endpoint.requestTimeout()) > 0 ? share : endpoint.requestTimeout();
+    Duration overlap = attemptInterval(connectTimeout, endpoint.requestTimeout());
     this.reconnector = new Reconnector<>(this, time, MAX_BACKOFF, overlap);
     this.host = new MasterHost(this, subscriber, endpoint);
     route.onMoved(this::moved);
+  }
+
+  static Duration attemptInterval(Duration connectTimeout, Duration requestTimeout) {
+    Duration share = connectTimeout.dividedBy(MAX_CONCURRENT_ATTEMPTS);
+    return share.compareTo(requestTimeout) > 0 ? share : requestTimeout;
   }
 
   // ---- connecting

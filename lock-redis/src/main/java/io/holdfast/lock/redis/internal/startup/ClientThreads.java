@@ -85,7 +85,7 @@ final class ClientThreads {
   /**
    * For the nodes of a cluster: short while calls still wait, and then as long as for one master.
    */
-  private static final Delay RECONNECT_DELAY =
+  static final Delay RECONNECT_DELAY =
       new Delay() {
         @Override
         public Duration createDelay(long attempt) {

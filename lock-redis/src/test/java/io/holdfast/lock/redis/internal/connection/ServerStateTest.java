@@ -135,4 +135,21 @@ class ServerStateTest {
     pass(RETRY_PAUSE);
     assertThat(state.refusal()).isNull();
   }
+
+  /** The manual promises that calls succeed within two seconds. */
+  @Test
+  void failedFirstAttempt_pausesTheRequestsForLessThanHalfASecond() {
+    state.attemptFailed(wrongPassword);
+
+    pass(Duration.ofMillis(499));
+
+    assertThat(state.refusal()).isNull();
+  }
+
+  /** The rest of the manual's two seconds is for the reconnect. */
+  @Test
+  void silentNode_thatCanBeReachedAgain_isResetWithinOneAndAHalfSeconds() {
+    assertThat(ClusterConnection.TRIAL_INTERVAL.plus(ClusterConnection.GRACE_PERIOD))
+        .isLessThan(Duration.ofMillis(1_500));
+  }
 }

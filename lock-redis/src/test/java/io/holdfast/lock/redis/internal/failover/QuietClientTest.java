@@ -20,6 +20,8 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * What a client costs in a minute: while idle, in an outage and in a flood of events.
@@ -42,7 +44,12 @@ class QuietClientTest {
   private final List<Server> sentinels =
       List.of(new Server("s1"), new Server("s2"), new Server("s3"));
   private final Reconnector<Connection> reconnector =
-      new Reconnector<>(new Client(), time, Master.MAX_BACKOFF, RedisLocks.DEFAULT_REQUEST_TIMEOUT);
+      new Reconnector<>(
+          new Client(),
+          time,
+          Master.MAX_BACKOFF,
+          Master.attemptInterval(
+              RedisLocks.DEFAULT_CONNECT_TIMEOUT, RedisLocks.DEFAULT_REQUEST_TIMEOUT));
   private MasterAddress reported = new MasterAddress("master", 6379, 1, "first");
   private Runnable onEvent;
   private SentinelRoute route;
@@ -56,6 +63,7 @@ class QuietClientTest {
 
     private final HostName name;
     private boolean isUp = true;
+    private boolean dropsPackets;
     private int lookups;
 
     Server(String host) {
@@ -74,10 +82,11 @@ class QuietClientTest {
             connections++;
             commands += isUp ? requests : 0;
             CompletableFuture<T> result = new CompletableFuture<>();
+            boolean isDropped = dropsPackets && !isUp;
             time.schedule(
-                ROUND_TRIP,
+                isDropped ? RedisLocks.DEFAULT_CONNECT_TIMEOUT : ROUND_TRIP,
                 () -> {
-                  if (isUp) {
+                  if (isUp && !isDropped) {
                     result.complete(reply.get());
                   } else {
                     result.completeExceptionally(
@@ -231,6 +240,22 @@ class QuietClientTest {
     assertAtMost(costOfAMinute(), 700, 3_000, 25);
     assertAtMost(costOfAMinute(), 700, 3_000, 20);
     assertThat(sentinels).allMatch(sentinel -> sentinel.lookups <= 6);
+  }
+
+  /** The manual promises that calls succeed within two seconds. */
+  @ParameterizedTest
+  @CsvSource({"false, 600", "true, 1100"})
+  void master_afterAnOutageOfAnyLength_isConnectedInTime(boolean dropsPackets, long millis) {
+    master.dropsPackets = dropsPackets;
+    for (long outageMillis = 10; outageMillis < 100_000; outageMillis += outageMillis / 3) {
+      stopTheMaster();
+      time.advance(Duration.ofMillis(outageMillis));
+
+      master.isUp = true;
+      time.advance(Duration.ofMillis(millis));
+
+      assertThat(reconnector.current()).as("after an outage of %s ms", outageMillis).isNotNull();
+    }
   }
 
   @Test

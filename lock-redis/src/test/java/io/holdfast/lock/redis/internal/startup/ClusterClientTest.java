@@ -66,4 +66,13 @@ class ClusterClientTest {
 
     assertThat(first.stream().map(RedisClusterNode::getNodeId)).containsExactly("removed");
   }
+
+  /** The manual promises that time. Lettuce makes one attempt after the other. */
+  @Test
+  void attemptsToReconnect_whosePacketsAreDropped_areLessThanTwoSecondsApart() {
+    for (long attempt = 1; attempt < 100_000; attempt *= 2) {
+      assertThat(ClientThreads.RECONNECT_DELAY.createDelay(attempt).plus(ClusterClient.TCP_TIMEOUT))
+          .isLessThan(Duration.ofSeconds(2));
+    }
+  }
 }
