@@ -243,6 +243,18 @@ public final class InMemoryRedis implements Node {
   }
 
   /**
+   * Answers every command with an error, until the result is closed or the server restarts. The
+   * data and the connections stay, so clients work again immediately afterwards. Unlike after
+   * {@link #stop()}, a command fails at once, and never runs later. Outages may overlap.
+   *
+   * <p>A lock whose release fails during the outage stays held until its client retries, which
+   * takes up to a second.
+   */
+  public AutoCloseable outage() {
+    return ((Engine) server.service()).gates().outage();
+  }
+
+  /**
    * Injects a fault now, until {@link #heal}. Disk faults have no effect on a server that writes no
    * files, and no fault affects a server that is not running.
    */

@@ -13,6 +13,7 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -84,6 +85,7 @@ public final class CommandChecks {
   private final ServerConfig config;
   private final Supplier<Acl> acl;
   private final Map<Stage, Post[]> places = new EnumMap<>(Stage.class);
+  private final Set<Object> outages = ConcurrentHashMap.newKeySet();
   private Post[] inOrder = NONE;
   private @Nullable ScriptFlags scriptFlags;
   private @Nullable Supplier<@Nullable String> busy;
@@ -154,7 +156,17 @@ public final class CommandChecks {
    * rejected.
    */
   public @Nullable String check(Session session, CommandSpec spec, Bytes[] args) {
-    return session.role() == Session.Role.MASTER ? null : first(inOrder, session, spec, args);
+    if (session.role() == Session.Role.MASTER) {
+      return null;
+    }
+    return outages.isEmpty() ? first(inOrder, session, spec, args) : "ERR simulated outage";
+  }
+
+  /** Rejects all requests until the result is closed. Any thread may do both. */
+  public AutoCloseable outage() {
+    Object outage = new Object();
+    outages.add(outage);
+    return () -> outages.remove(outage);
   }
 
   /** Runs the checks of one stage only; see {@link #check}. */

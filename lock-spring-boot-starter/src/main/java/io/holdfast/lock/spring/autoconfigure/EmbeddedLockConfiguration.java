@@ -1,6 +1,7 @@
 package io.holdfast.lock.spring.autoconfigure;
 
 import io.holdfast.lock.LockClient;
+import io.holdfast.server.embedded.InMemoryRedis;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
@@ -38,6 +39,13 @@ class EmbeddedLockConfiguration {
     @ConditionalOnMissingBean
     EmbeddedLockServer holdfastEmbeddedLockServer(ConfigurableEnvironment environment) {
       return startServer(environment);
+    }
+
+    /** Lets a test cause faults. An application's own bean of this type stays the only one. */
+    @Bean(destroyMethod = "")
+    @ConditionalOnMissingBean
+    InMemoryRedis holdfastInMemoryRedis(EmbeddedLockServer server) {
+      return server.redis();
     }
 
     @Bean

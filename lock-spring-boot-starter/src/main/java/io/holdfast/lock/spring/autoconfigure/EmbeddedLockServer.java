@@ -5,7 +5,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The embedded server. The only class here that depends on the server's classes.
+ * The embedded server. Only this class and its conditional configuration depend on the server's
+ * classes.
  *
  * @param redis closed with the application
  */

@@ -17,6 +17,10 @@ import org.springframework.test.context.TestPropertySource;
  * <p>With {@code @SpringBootTest}, the annotation replaces the Redis server that the locks use.
  * With a test slice, the annotation also adds the lock client.
  *
+ * <p>A test can inject the server as an {@code InMemoryRedis}, for example to cause an {@code
+ * outage()}. If the application defines a bean of that type, the test gets that bean instead, which
+ * the locks do not use.
+ *
  * <p>The annotation does not replace a {@code LockClient} bean that the application defines. The
  * test then acquires and releases locks on that bean's Redis, and logs a warning.
  *

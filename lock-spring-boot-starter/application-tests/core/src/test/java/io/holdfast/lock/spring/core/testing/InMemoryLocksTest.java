@@ -1,12 +1,15 @@
 package io.holdfast.lock.spring.core.testing;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.holdfast.lock.Lease;
 import io.holdfast.lock.LockClient;
 import io.holdfast.lock.spring.DistributedLock;
 import io.holdfast.lock.spring.LockAssert;
+import io.holdfast.lock.spring.core.LockFixture;
 import io.holdfast.lock.spring.test.AutoConfigureInMemoryLocks;
+import io.holdfast.server.embedded.InMemoryRedis;
 import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.test.context.SpringBootTest;
@@ -52,6 +55,27 @@ class InMemoryLocksTest {
 
   @Test
   void annotatedMethod_isLocked() {
+    assertThat(worker.work()).isTrue();
+  }
+
+  @Test
+  void ownServerBean_staysTheOnlyOne() {
+    LockFixture.bare()
+        .withPropertyValues("holdfast.lock.embedded=true")
+        .withBean("own", InMemoryRedis.class, InMemoryRedis::start)
+        .run(context -> assertThat(context).getBeanNames(InMemoryRedis.class).containsOnly("own"));
+  }
+
+  @Test
+  void overlappingOutages_lastUntilBothAreClosed(@Autowired InMemoryRedis redis) throws Exception {
+    AutoCloseable first = redis.outage();
+    AutoCloseable second = redis.outage();
+    try (second) {
+      first.close();
+      first.close();
+
+      assertThatThrownBy(worker::work).hasMessageContaining("simulated outage");
+    }
     assertThat(worker.work()).isTrue();
   }
 }
