@@ -1,5 +1,6 @@
 package io.holdfast.lock;
 
+import io.holdfast.lock.DistributedLock.LeaseAction;
 import java.util.Optional;
 import java.util.function.Consumer;
 
@@ -14,8 +15,41 @@ public interface LeaderElection {
   String name();
 
   /**
+   * Runs the work whenever this candidate is the leader, until the candidate resigns. Returns
+   * immediately. The work may block: it has its own daemon thread, which does not keep the JVM
+   * running.
+   *
+   * <p>The work is interrupted once if the term is lost, the candidate resigns, or the client shuts
+   * down. <b>The term is released only after the work has returned.</b> Resigning does not wait for
+   * that. If the work outlasts the client, the term ends as lost, and its lock is left to expire.
+   *
+   * <p>If the work returns or throws, another candidate gets its turn, and this candidate campaigns
+   * again after a second. An exception is logged. In one client, the work of an election never
+   * overlaps, even after a loss. Another process can overlap with a leader that has lost its term,
+   * and only fencing protects data from that. The next leader may repeat interrupted work.
+   *
+   * <p>Of the election's options, only the lease time applies. The group in metrics is {@code
+   * election}. Candidates of this method and of {@link #campaign} exclude each other.
+   *
+   * <p>With the Spring Boot starter's client, the candidate campaigns only while the application
+   * context is running. With an application's own client, the work can begin before the other beans
+   * have started.
+   *
+   * @param work receives the lease of the term, and should return soon after an interrupt
+   * @throws IllegalStateException if the client is closed
+   * @throws UnsupportedOperationException if a custom implementation does not support this method
+   */
+  default Candidacy lead(LeaseAction<?> work) {
+    throw new UnsupportedOperationException(
+        getClass().getName() + " does not implement lead(work)");
+  }
+
+  /**
    * Takes part in the election until the candidate resigns, even after the candidate has lost the
    * leadership. Returns immediately.
+   *
+   * <p>A resignation releases the term immediately, even if work that the candidate has started is
+   * still running. For such work, use {@link #lead}.
    *
    * @param candidate the callbacks that are invoked when the candidate gains or loses the
    *     leadership
@@ -75,7 +109,8 @@ public interface LeaderElection {
 
     /**
      * Leaves the election, and ends the term if this candidate is the leader. Resigning twice has
-     * no effect.
+     * no effect. A term of {@link LeaderElection#lead} ends later, when its interrupted work has
+     * returned.
      */
     void resign();
 

@@ -7,8 +7,8 @@ import java.util.Collection;
  * Creates {@link DistributedLock}s and other synchronizers, and keeps their leases renewed.
  *
  * <p>Use one client for the whole application: all locks share the client's connections and
- * watchdog. Thread-safe, for platform and virtual threads. Close the client when the application
- * stops.
+ * watchdog. Thread-safe, for platform and virtual threads. Call {@link #shutdown} when the
+ * application stops.
  */
 public interface LockClient extends AutoCloseable {
 
@@ -147,10 +147,46 @@ public interface LockClient extends AutoCloseable {
   LeaderElection election(String name, LockOptions options);
 
   /**
+   * Lets the holders finish, and then closes the client. Never frees a lock whose holder is still
+   * running.
+   *
+   * <ol>
+   *   <li>The {@linkplain LeaderElection#lead work of leaders} is interrupted.
+   *   <li>New and waiting acquisitions fail with {@link LockUnavailableException}. Only a thread
+   *       that has acquired a lease and still holds it can acquire more; its helper threads and
+   *       asynchronous callers cannot. Latches work until the client is closed.
+   *   <li>The call waits until all leases have ended. It does not wait for terms of {@link
+   *       LeaderElection#campaign}, or for leases of the calling thread or of a thread in {@link
+   *       System#exit}.
+   *   <li>The remaining leases are lost with {@link LossReason#CLIENT_CLOSED}. Their locks are left
+   *       to expire, and a warning lists them.
+   *   <li>The client is closed, which can take as long as {@link #close()} does.
+   * </ol>
+   *
+   * <p>From the first step on, {@link #close()} has no effect. Concurrent calls of this method all
+   * wait, until the first timeout ends. An interrupt does not end the wait, and the interrupt
+   * status is kept.
+   *
+   * @param timeout how long to wait for the holders, 0 to 365 days
+   * @throws IllegalArgumentException if the timeout is out of range; the client then stays open
+   * @throws IllegalStateException on an I/O thread of the client; the client then stays open
+   * @throws UnsupportedOperationException if a custom implementation does not support this method
+   */
+  default void shutdown(Duration timeout) {
+    throw new UnsupportedOperationException(
+        getClass().getName() + " does not implement shutdown(timeout)");
+  }
+
+  /**
    * Releases all leases, fails all pending acquisitions with {@link IllegalStateException}, and
    * closes the client's connections and threads. Blocks for about one request timeout at most, even
    * if the thread is interrupted, and keeps the interrupt status. On an I/O thread of the client's
    * connection, this method returns before the client is closed. Closing twice has no effect.
+   *
+   * <p><b>This also frees locks whose holders are still running</b>, and logs a warning if the
+   * calling thread has not acquired them. Use {@link #shutdown} to wait for the holders. The
+   * {@linkplain LeaderElection#lead work of a leader} is interrupted, and gets one more second to
+   * return. Otherwise its term is left to expire.
    */
   @Override
   void close();

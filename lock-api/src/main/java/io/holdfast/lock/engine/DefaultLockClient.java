@@ -8,8 +8,10 @@ import io.holdfast.lock.LeaderElection;
 import io.holdfast.lock.LockAdmin;
 import io.holdfast.lock.LockClient;
 import io.holdfast.lock.LockOptions;
+import io.holdfast.lock.engine.locks.Holders;
 import io.holdfast.lock.engine.locks.LockFactory;
 import io.holdfast.lock.engine.runtime.Engine;
+import io.holdfast.lock.engine.runtime.Stages;
 import io.holdfast.lock.spi.BlockingWait;
 import io.holdfast.lock.spi.ClientRuntime;
 import io.holdfast.lock.spi.LockBackend;
@@ -33,6 +35,7 @@ public class DefaultLockClient implements LockClient {
   private final ClientRuntime runtime;
   private final LockOptions defaults;
   private final AtomicBoolean closing = new AtomicBoolean();
+  private final CompletableFuture<Void> closed = new CompletableFuture<>();
 
   /**
    * Constructor for subclasses that add methods for a particular backend. Other code should use
@@ -153,21 +156,48 @@ public class DefaultLockClient implements LockClient {
     return locks.election(name, options);
   }
 
-  /**
-   * Closes the client on a thread of the runtime, because the calling thread may be interrupted at
-   * any moment, which would also interrupt the backend's shutdown.
-   */
+  @Override
+  public void shutdown(Duration timeout) {
+    Holders.requireTimeout(timeout);
+    if (engine.backend.isIoThread()) {
+      throw new IllegalStateException(
+          "shutdown() would block thread '%s', an I/O thread of the connection to %s. Call it on another thread"
+              .formatted(Thread.currentThread().getName(), engine.backend.description()));
+    }
+    if (!closing.get()) {
+      locks.holders().drain(timeout);
+      beginClose();
+    }
+    awaitClose();
+    close(); // A subclass may have more to close.
+  }
+
   @Override
   public void close() {
+    // The replies to the releases arrive on an I/O thread, so it cannot wait for them.
+    if (!engine.isShuttingDown && beginClose() && !engine.backend.isIoThread()) {
+      awaitClose();
+    }
+  }
+
+  /**
+   * Closes the client on a thread of the runtime, because the calling thread may be interrupted at
+   * any moment, which would also interrupt the backend's shutdown. Returns false if that has begun
+   * before.
+   */
+  private boolean beginClose() {
     if (!closing.compareAndSet(false, true)) {
-      return;
+      return false;
     }
     engine.closed = true;
-    CompletionStage<Void> closed =
-        CompletableFuture.runAsync(this::releaseAndClose, runtime.closeExecutor());
-    if (engine.backend.isIoThread()) {
-      return; // The replies to the releases arrive on this thread.
-    }
+    Thread caller = Thread.currentThread();
+    CompletionStage<Void> task =
+        CompletableFuture.runAsync(() -> releaseAndClose(caller), runtime.closeExecutor());
+    task.whenComplete((none, failure) -> Stages.complete(closed, null, failure));
+    return true;
+  }
+
+  private void awaitClose() {
     try {
       BlockingWait.join(closed);
     } catch (CompletionException e) {
@@ -178,9 +208,9 @@ public class DefaultLockClient implements LockClient {
     }
   }
 
-  private void releaseAndClose() {
+  private void releaseAndClose(Thread caller) {
     try {
-      if (!locks.close()) {
+      if (!locks.close(caller)) {
         LOG.warn(
             "Closed the lock client before {} confirmed all releases. The remaining locks stay held"
                 + " until their leases expire",

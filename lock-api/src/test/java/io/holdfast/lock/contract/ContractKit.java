@@ -2,6 +2,7 @@ package io.holdfast.lock.contract;
 
 import static java.util.concurrent.TimeUnit.MINUTES;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import io.holdfast.lock.DistributedLock;
 import io.holdfast.lock.LeaderElection;
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.platform.commons.support.ReflectionSupport;
 
 /**
  * The base of all contracts. It provides a unique lock name, threads, and clients, each of which
@@ -124,6 +126,15 @@ public abstract class ContractKit {
     threads.shutdownNow();
     reusedClients.forEach(deployment()::takeBack);
     ownClients.forEach(LockClient::close);
+  }
+
+  /** Skips a test if a custom implementation has only the default method, which throws. */
+  static void assumeImplemented(Object target, String method, Class<?> parameter) {
+    assumeFalse(
+        ReflectionSupport.findMethod(target.getClass(), method, parameter)
+            .orElseThrow()
+            .isDefault(),
+        method + " is not implemented");
   }
 
   static boolean isParked(Thread thread) {

@@ -154,17 +154,37 @@ public abstract class MutexKindsContractTest implements Deployment {
 
     @Override
     protected Deployment deployment() {
-      return new ExclusiveLockContract() {
-        @Override
-        Deployment outer() {
-          return MutexKindsContractTest.this;
-        }
-
-        @Override
-        public Family family() {
-          return familyOfElections();
-        }
-      };
+      return elections();
     }
+  }
+
+  @Nested
+  class Leading extends LeadContract {
+    @Override
+    protected Deployment deployment() {
+      return elections();
+    }
+  }
+
+  @Nested
+  class ShuttingDown extends ShutdownContract {
+    @Override
+    protected Deployment deployment() {
+      return MutexKindsContractTest.this;
+    }
+  }
+
+  private Deployment elections() {
+    return new ExclusiveLockContract() {
+      @Override
+      Deployment outer() {
+        return MutexKindsContractTest.this;
+      }
+
+      @Override
+      public Family family() {
+        return familyOfElections();
+      }
+    };
   }
 }

@@ -350,6 +350,16 @@ public final class ManagedLease extends PhantomReference<Lease> implements Grant
     keptUntil = engine().now() + (time.compareTo(longest) > 0 ? longest : time).toNanos();
   }
 
+  /** Ends the lease as lost without releasing its lock, unless the lease has ended. */
+  public void leaveToExpire() {
+    grant.lock.on(
+        after -> {
+          if (!hasEnded(after)) {
+            leaveToExpire(after);
+          }
+        });
+  }
+
   /** Ends the lease as lost, and lets the backend keep the lock until {@link #keptUntil}. */
   CompletionStage<?> leaveToExpire(Actions after) {
     endAsLost(LossReason.CLIENT_CLOSED, after);

@@ -13,6 +13,7 @@ import java.util.Set;
 import java.util.WeakHashMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import java.util.function.IntPredicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -25,6 +26,9 @@ public final class NamedLocks {
   /** The options of elections, which tell their leases from others also if they are mutexes. */
   public final Set<LockOptions> electionOptions =
       Collections.synchronizedSet(Collections.newSetFromMap(new WeakHashMap<>()));
+
+  /** Tests whether the thread with an id may acquire a lock. A shutdown restricts that. */
+  public volatile IntPredicate mayAcquire = threadId -> true;
 
   final Watchdog watchdog;
 
@@ -81,11 +85,20 @@ public final class NamedLocks {
   public Acquisition acquire(
       LeaseKey key, LockOptions options, @Nullable Thread ownerThread, int callerId) {
     Acquisition waiter = new Acquisition(engine, key, options, ownerThread, callerId);
-    boolean isStarted;
+    IntPredicate rule = mayAcquire;
+    if (!rule.test(callerId)) {
+      lock(key).on(after -> waiter.end(Outcome.Unavailable.shuttingDown(), after));
+      return waiter;
+    }
     try {
+      NamedLock lock;
       do {
-        isStarted = lock(key).start(waiter);
-      } while (!isStarted);
+        lock = lock(key);
+      } while (!lock.start(waiter));
+      // A shutdown that has begun in the meantime may have missed this waiter.
+      if (rule != mayAcquire && !mayAcquire.test(callerId)) {
+        lock.abort(waiter, Outcome.Unavailable.shuttingDown());
+      }
     } catch (RuntimeException | Error e) {
       waiter.cancel(); // Otherwise it could get a lease that no caller releases.
       throw e;

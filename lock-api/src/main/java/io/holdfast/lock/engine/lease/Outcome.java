@@ -73,6 +73,11 @@ public sealed interface Outcome {
       return new Unavailable(BackendException.transientFailure("no reply within " + rounded, null));
     }
 
+    /** Returns the outcome of an acquisition that a shutdown refuses. */
+    public static Unavailable shuttingDown() {
+      return new Unavailable(new IllegalStateException("this application is shutting down"));
+    }
+
     static Unavailable expiredGrant() {
       return new Unavailable(
           BackendException.transientFailure(

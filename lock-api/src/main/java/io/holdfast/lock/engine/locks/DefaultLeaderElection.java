@@ -1,5 +1,7 @@
 package io.holdfast.lock.engine.locks;
 
+import io.holdfast.lock.DistributedLock;
+import io.holdfast.lock.DistributedLock.LeaseAction;
 import io.holdfast.lock.Leader;
 import io.holdfast.lock.LeaderElection;
 import io.holdfast.lock.LeaderElection.Candidacy;
@@ -19,9 +21,10 @@ import java.util.function.Consumer;
  */
 final class DefaultLeaderElection implements LeaderElection {
 
-  private static final Duration MAX_WAIT_PER_ATTEMPT = Duration.ofHours(1);
+  static final Duration MAX_WAIT_PER_ATTEMPT = Duration.ofHours(1);
 
-  private final Engine engine;
+  final Engine engine;
+  final Leaders leaders;
   private final DefaultDistributedLock leaderLock;
 
   DefaultLeaderElection(LockFactory locks, String name, LockOptions options) {
@@ -34,6 +37,7 @@ final class DefaultLeaderElection implements LeaderElection {
             .isPresent();
     LockKind kind = hasElections ? LockKind.LEADERSHIP : LockKind.MUTEX;
     this.engine = locks.engine;
+    this.leaders = locks.holders().leaders();
     this.leaderLock =
         new DefaultDistributedLock(
             locks, name, kind, options.toBuilder().waitTime(MAX_WAIT_PER_ATTEMPT).build());
@@ -43,6 +47,17 @@ final class DefaultLeaderElection implements LeaderElection {
   @Override
   public String name() {
     return leaderLock.name();
+  }
+
+  @Override
+  public Candidacy lead(LeaseAction<?> work) {
+    return Leadership.start(this, work, () -> true, leaders.activeElections);
+  }
+
+  /** Omits the other options: a maximum hold time or a fixed lease would end a term in mid-work. */
+  DistributedLock lockForWork() {
+    Duration leaseTime = leaderLock.options().leaseTime();
+    return leaderLock.with(LockOptions.builder().leaseTime(leaseTime).group("election").build());
   }
 
   @Override

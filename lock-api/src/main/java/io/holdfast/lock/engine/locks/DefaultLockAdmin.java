@@ -31,11 +31,13 @@ final class DefaultLockAdmin implements LockAdmin {
   private final Engine engine;
   final NamedLocks locks;
   private final HoldCounts holds;
+  final Holders holders;
 
-  DefaultLockAdmin(NamedLocks locks, HoldCounts holds) {
+  DefaultLockAdmin(NamedLocks locks, HoldCounts holds, Holders holders) {
     this.engine = locks.engine;
     this.locks = locks;
     this.holds = holds;
+    this.holders = holders;
   }
 
   @Override

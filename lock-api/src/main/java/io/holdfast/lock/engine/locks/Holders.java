@@ -11,11 +11,13 @@ import io.holdfast.lock.engine.lease.OwnerThread;
 import io.holdfast.lock.engine.runtime.CallerListener;
 import io.holdfast.lock.engine.runtime.Engine;
 import io.holdfast.lock.engine.runtime.ReplyWait;
+import io.holdfast.lock.spi.BlockingWait;
 import io.holdfast.lock.spi.TimeSource;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -26,6 +28,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -38,7 +41,9 @@ import org.slf4j.LoggerFactory;
  *
  * <p>A shutdown {@linkplain #limitWaits limits the waits}, {@linkplain #released awaits the
  * holders}, and then {@linkplain #abandon abandons} the remaining leases. Closing the client
- * without the last step would free locks whose holders still run. Thread-safe.
+ * without the last step would free locks whose holders still run. A framework calls each step in
+ * its phase, and stops new callers itself. {@link #drain} is the whole shutdown for a program
+ * without one. Thread-safe.
  */
 public final class Holders {
 
@@ -52,8 +57,13 @@ public final class Holders {
 
   private final NamedLocks locks;
   private final Engine engine;
+  private final Leaders leaders;
 
-  private Holders(NamedLocks locks) {
+  /** Ends the repeated steps, whose timers stop if another thread closes the client. */
+  private final CompletableFuture<Void> closed = new CompletableFuture<>();
+
+  Holders(NamedLocks locks, Leaders leaders) {
+    this.leaders = leaders;
     this.locks = locks;
     this.engine = locks.engine;
   }
@@ -61,8 +71,13 @@ public final class Holders {
   /** Returns the holders of a client, also of a wrapped one; empty for another implementation. */
   public static Optional<Holders> of(LockClient client) {
     return client.admin() instanceof DefaultLockAdmin admin
-        ? Optional.of(new Holders(admin.locks))
+        ? Optional.of(admin.holders)
         : Optional.empty();
+  }
+
+  /** Returns the candidates whose work a shutdown has to interrupt. */
+  public Leaders leaders() {
+    return leaders;
   }
 
   /** Sets the client's only listener for the calls of holders, or removes it. */
@@ -87,7 +102,7 @@ public final class Holders {
         && frame.getMethodName().equals("exit");
   }
 
-  /** A leader never finishes, and a candidate blocks no thread. */
+  /** A leader of a campaign never finishes, and its candidate blocks no thread. */
   private boolean isElection(LockOptions options) {
     return locks.electionOptions.contains(options);
   }
@@ -114,25 +129,26 @@ public final class Holders {
         repeat(
             WAITERS_CHECK_INTERVAL,
             () -> {
-              endLongWaits(exemptId);
+              endWaits(waiter -> waiter.callerId != exemptId && isLong(waiter), lease -> true);
               return false;
             });
     return () -> checks.cancel(false);
   }
 
-  private void endLongWaits(int exemptId) {
-    List<Acquisition> waiters =
-        locks.waiters().filter(waiter -> waiter.callerId != exemptId && isLong(waiter)).toList();
+  /** Fails the selected acquisitions, unless their callers have a lease that exempts them. */
+  private void endWaits(Predicate<Acquisition> selected, Predicate<ManagedLease> exempts) {
+    List<Acquisition> waiters = locks.waiters().filter(selected).toList();
     if (waiters.isEmpty()) {
       return;
     }
-    Set<Integer> holders = leases().map(ManagedLease::holderId).collect(Collectors.toSet());
+    Set<Integer> holders =
+        leases().filter(exempts).map(ManagedLease::holderId).collect(Collectors.toSet());
     // The last first, so that none of them moves to the head of its queue and sends a request.
     for (int i = waiters.size() - 1; i >= 0; i--) {
       Acquisition waiter = waiters.get(i);
       NamedLock lock = locks.find(waiter.key.kind().family(), waiter.key.lockName());
       if (lock != null && !holders.contains(waiter.callerId)) {
-        lock.abort(waiter, shuttingDown());
+        lock.abort(waiter, Outcome.Unavailable.shuttingDown());
       }
     }
   }
@@ -142,10 +158,6 @@ public final class Holders {
         && waiter.isContended()
         && waiter.elapsedWait(engine.now()).compareTo(LONGEST_WAIT) >= 0
         && !isElection(waiter.options);
-  }
-
-  private static Outcome shuttingDown() {
-    return new Outcome.Unavailable(new IllegalStateException("this application is shutting down"));
   }
 
   /**
@@ -175,9 +187,82 @@ public final class Holders {
         });
   }
 
+  /** Returns the timeout of a shutdown, or throws if it is invalid. */
+  public static Duration requireTimeout(@Nullable Duration timeout) {
+    Objects.requireNonNull(timeout, "timeout must not be null");
+    if (timeout.isNegative() || timeout.compareTo(LockOptions.LONGEST_WAIT_TIME) > 0) {
+      throw new IllegalArgumentException("timeout must be 0..365 days, was " + timeout);
+    }
+    return timeout;
+  }
+
+  /** Takes all steps of {@link LockClient#shutdown} except the last, which closes the client. */
+  public void drain(Duration timeout) {
+    long deadline = engine.now() + timeout.toNanos();
+    engine.isShuttingDown = true;
+    leaders.resign();
+    admitOnlyHolders();
+    List<Thread> ignored = stoppingThreads();
+    CompletableFuture<Void> released;
+    do { // Again, because a holder may have acquired another lock before it released its first.
+      released = released(ignored);
+    } while (!released.isDone() && completesBefore(released, deadline));
+    abandon();
+  }
+
+  /** Returns whether {@link #drain} has begun. */
+  public boolean isShuttingDown() {
+    return engine.isShuttingDown;
+  }
+
+  private void admitOnlyHolders() {
+    locks.mayAcquire = this::isHolder;
+    endWaits(waiter -> true, Holders::isOfThread);
+    // No further thread can become a holder now, so most callers need no search of all leases.
+    Map<Integer, ManagedLease> byThread = new HashMap<>();
+    leases().filter(Holders::isOfThread).forEach(lease -> byThread.put(lease.holderId(), lease));
+    locks.mayAcquire =
+        id -> byThread.containsKey(id) && (byThread.get(id).state().isLive() || isHolder(id));
+  }
+
+  private boolean isHolder(int threadId) {
+    return leases().anyMatch(lease -> isOfThread(lease) && lease.holderId() == threadId);
+  }
+
+  private static boolean isOfThread(ManagedLease lease) {
+    return lease.holderId() != OwnerThread.NONE;
+  }
+
+  private boolean completesBefore(CompletableFuture<Void> future, long deadline) {
+    try {
+      BlockingWait.join(future, Duration.ofNanos(deadline - engine.now()));
+      return true;
+    } catch (TimeoutException e) {
+      return false;
+    }
+  }
+
+  /** Called before a close releases all leases. Warns of those that its caller has not acquired. */
+  void beforeClose(Thread closing) {
+    leaders.close();
+    closed.complete(null);
+    List<String> names =
+        leases()
+            .filter(lease -> lease.holderId() != OwnerThread.idOf(closing) && !lease.isAbandoned())
+            .map(ManagedLease::lockName)
+            .toList();
+    if (!names.isEmpty()) {
+      LOG.warn(
+          "close() frees locks that other threads may still be using: {}. Call shutdown(timeout)"
+              + " instead, which waits for their holders",
+          summary(names));
+    }
+  }
+
   /** Runs the step now and after each interval, until it returns true or the future is done. */
   private CompletableFuture<Void> repeat(Duration interval, BooleanSupplier step) {
     CompletableFuture<Void> done = new CompletableFuture<>();
+    var unused = closed.acceptEither(done, done::complete);
     repeat(interval, step, done);
     return done;
   }
@@ -200,7 +285,7 @@ public final class Holders {
     List<String> names = new ArrayList<>();
     List<CompletableFuture<?>> requests = new ArrayList<>();
     for (NamedLock lock : locks.all().toList()) {
-      for (CompletionStage<?> request : lock.abandon(shuttingDown())) {
+      for (CompletionStage<?> request : lock.abandon(Outcome.Unavailable.shuttingDown())) {
         names.add(lock.name());
         requests.add(request.toCompletableFuture());
       }

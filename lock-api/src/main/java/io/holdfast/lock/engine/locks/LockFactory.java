@@ -30,6 +30,7 @@ public final class LockFactory {
   /** The locks that threads of this client hold. */
   final HoldCounts holds;
 
+  private final Holders holders;
   private final LatchWaiters latchWaiters;
   private final ShortLeaseWarning shortLeases;
 
@@ -37,6 +38,7 @@ public final class LockFactory {
     this.engine = engine;
     this.named = new NamedLocks(engine);
     this.holds = new HoldCounts(named);
+    this.holders = new Holders(named, new Leaders());
     this.latchWaiters = new LatchWaiters(engine);
     this.holderLookup = new HolderLookup(named);
     this.shortLeases = new ShortLeaseWarning(engine.backend.requestTimeout());
@@ -95,7 +97,11 @@ public final class LockFactory {
   }
 
   public LockAdmin admin() {
-    return new DefaultLockAdmin(named, holds);
+    return new DefaultLockAdmin(named, holds, holders);
+  }
+
+  public Holders holders() {
+    return holders;
   }
 
   void checkLeaseTime(LockOptions options) {
@@ -112,11 +118,14 @@ public final class LockFactory {
   }
 
   /**
-   * Ends all waits, and releases all leases. Blocks for at most one request timeout.
+   * Ends all waits, and releases all leases. Blocks for at most one request timeout, and a second
+   * for leaders.
    *
+   * @param caller the thread that closes the client
    * @return whether the backend has confirmed all releases
    */
-  public boolean close() {
+  public boolean close(Thread caller) {
+    holders.beforeClose(caller);
     latchWaiters.closeAll();
     holderLookup.close();
     return named.close();

@@ -247,6 +247,18 @@ record BlockingCall(String method, String on, Preparation preparation) {
         });
     add(
         calls,
+        "LockClient.shutdown(Duration)",
+        (clients, name) -> {
+          LockClient client = clients.another().get();
+          return () -> {
+            try (client) { // A thread that must not block leaves the client open.
+              client.shutdown(BRIEFLY);
+            }
+            return null;
+          };
+        });
+    add(
+        calls,
         "DistributedReadWriteLock.downgrade(Lease)",
         (clients, name) -> {
           DistributedReadWriteLock lock = clients.shared().readWriteLock(name + ":own", PATIENT);

@@ -19,7 +19,7 @@ class BlockingCallTest {
       DistributedLock: acquireAsync asLock asReentrantLock name tryAcquireAsync withLeaseAsync
       DistributedReadWriteLock: asReadWriteLock downgradeAsync name readLock writeLock
       DistributedSemaphore: name permit permits
-      LeaderElection: campaign name observe
+      LeaderElection: campaign lead name observe
       Lease: ended ensureHeld fencingToken guarantee isHeld lockName onLost parts releaseAfter
       Lease: releaseAsync renewAsync state validity
       Lock: newCondition

@@ -99,6 +99,7 @@ class LockClientConfiguration {
   @Bean
   @ConditionalOnMissingBean
   LockClientFactory holdfastLockClientFactory(
+      EarlyContext early,
       LockProperties properties,
       ObjectProvider<LockClientBuilderCustomizer> instrumentation,
       @Qualifier(CREDENTIALS) ObjectProvider<RedisCredentialsProvider> credentials,
@@ -107,6 +108,7 @@ class LockClientConfiguration {
     PropertyCheck.check(properties, environment, beans);
     String owner = properties.owner();
     return new LockClientFactory(
+        early.context(),
         properties,
         owner != null
             ? owner

@@ -14,6 +14,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.springframework.context.Lifecycle;
 import org.springframework.util.StringUtils;
 
 /** Creates lock clients with the settings of the application. */
@@ -22,6 +23,7 @@ final class LockClientFactory {
 
   private static final Logger LOG = LoggerFactory.getLogger(LockClientFactory.class);
 
+  private final Lifecycle application;
   private final LockProperties properties;
   private final String owner;
   private final boolean hasOwnPrefix;
@@ -35,11 +37,13 @@ final class LockClientFactory {
    * @param credentials replace those of the URIs or of the application's Redis; null to keep them
    */
   LockClientFactory(
+      Lifecycle application,
       LockProperties properties,
       String owner,
       boolean hasOwnPrefix,
       LockClientBuilderCustomizer instrumentation,
       @Nullable RedisCredentialsProvider credentials) {
+    this.application = application;
     this.properties = properties;
     this.owner = owner;
     this.hasOwnPrefix = hasOwnPrefix;
@@ -56,7 +60,11 @@ final class LockClientFactory {
   LockClient restartable(ClientSource<LockClient> source) {
     logSharedNames();
     return RestartableLockClient.createProxy(
-        LockClient.class, source, properties.redis().connectTimeout(), properties.failFast());
+        LockClient.class,
+        source,
+        properties.redis().connectTimeout(),
+        properties.failFast(),
+        application);
   }
 
   /**
@@ -68,7 +76,8 @@ final class LockClientFactory {
         LockClient.class,
         ClientSource.of(() -> redis(0).hazards(HazardPolicy.OFF).uri(uri).connect()),
         properties.redis().connectTimeout(),
-        properties.failFast());
+        properties.failFast(),
+        application);
   }
 
   /** Returns a client for a quorum that follows the application's lifecycle. */
@@ -78,7 +87,8 @@ final class LockClientFactory {
         RedLockClient.class,
         ClientSource.of(() -> quorum(details)),
         properties.redlock().connectTimeout(),
-        properties.failFast());
+        properties.failFast(),
+        application);
   }
 
   /** Two applications with a job of the same name would otherwise find out in production. */

@@ -386,6 +386,8 @@ public record LockProperties(
    *   <li>A call that has waited one second for another holder fails with a {@code
    *       LockUnavailableException}. Free locks are still granted. A thread that holds another lock
    *       may keep waiting, and so may the thread that stops the application.
+   *   <li>The work of {@code LeaderElection.lead} is interrupted, and awaited for up to half of the
+   *       time. After that, the leader counts as a holder.
    *   <li>Spring waits for requests and then for scheduled methods, each for up to {@code
    *       spring.lifecycle.timeout-per-shutdown-phase} (30 s). Spring Boot 3.2 and 3.3 wait for
    *       requests only with {@code server.shutdown=graceful}.

@@ -13,14 +13,10 @@ import io.holdfast.lock.spring.DistributedLock;
 import io.holdfast.lock.spring.HeldLock;
 import io.holdfast.lock.spring.autoconfigure.LockAnnotationAutoConfiguration;
 import io.holdfast.lock.spring.autoconfigure.LockAutoConfiguration;
-import io.holdfast.lock.spring.autoconfigure.LockProperties;
 import io.holdfast.server.embedded.InMemoryRedis;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -59,11 +55,11 @@ class AdviceIT {
     final CompletableFuture<Void> started = new CompletableFuture<>();
     final CompletableFuture<Void> stopped = new CompletableFuture<>();
 
-    void pollUntilInterrupted() {
+    void awaitAndHandleNext() throws InterruptedException {
       started.complete(null);
       try {
         new CountDownLatch(1).await();
-      } catch (InterruptedException e) {
+      } finally {
         stopped.complete(null);
       }
     }
@@ -71,22 +67,19 @@ class AdviceIT {
 
   static class Leadership {
     @Bean
-    Candidacy polling(
-        LockClient locks, LockProperties properties, ExecutorService executor, Poller poller) {
-      LockOptions options =
-          properties.options().toBuilder().retain(Duration.ZERO).group("election").build();
+    Candidacy polling(LockClient locks, Poller poller) {
       return locks
-          .election("poller", options)
-          .campaign(
+          .election("poller")
+          .lead(
               term -> {
-                Future<?> work = executor.submit(poller::pollUntilInterrupted);
-                term.ended().thenRun(() -> work.cancel(true));
+                while (term.isHeld()) {
+                  poller.awaitAndHandleNext();
+                }
               });
     }
   }
 
   private final InMemoryRedis redis = InMemoryRedis.start();
-  private final ExecutorService executor = Executors.newCachedThreadPool();
   private final ApplicationContextRunner application =
       new ApplicationContextRunner()
           .withConfiguration(
@@ -100,7 +93,6 @@ class AdviceIT {
 
   @AfterEach
   void stop() {
-    executor.shutdownNow();
     redis.close();
   }
 
@@ -128,8 +120,6 @@ class AdviceIT {
 
     application
         .withBean(Poller.class, () -> poller)
-        // Spring must not be the one that interrupts the work.
-        .withInitializer(context -> context.getBeanFactory().registerSingleton("pool", executor))
         .withUserConfiguration(Leadership.class)
         .run(
             context -> {
@@ -171,9 +161,7 @@ class AdviceIT {
   }
 
   private ApplicationContextRunner leadership() {
-    return application
-        .withBean(ExecutorService.class, () -> executor)
-        .withUserConfiguration(Poller.class, Leadership.class);
+    return application.withUserConfiguration(Poller.class, Leadership.class);
   }
 
   @Test

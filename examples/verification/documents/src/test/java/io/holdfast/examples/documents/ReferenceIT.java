@@ -18,7 +18,6 @@ import io.holdfast.lock.LockClient;
 import io.holdfast.lock.LockUnavailableException;
 import io.holdfast.lock.spring.DistributedLock;
 import io.holdfast.lock.spring.OnFailure;
-import io.holdfast.lock.spring.autoconfigure.LockProperties;
 import io.lettuce.core.RedisClient;
 import io.lettuce.core.SetArgs;
 import java.io.IOException;
@@ -27,8 +26,6 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
@@ -254,35 +251,27 @@ class ReferenceIT {
   }
 
   @Test
-  void leader_whoseWorkThrows_staysTheLeader() throws Exception {
-    ExecutorService executor = Executors.newSingleThreadExecutor();
-    Poller failing = spy(new Poller());
-    doThrow(new IllegalStateException()).when(failing).pollUntilInterrupted();
+  void leader_whoseWorkThrows_campaignsAgain() throws Exception {
+    Poller poller = spy(new Poller());
+    doThrow(new IllegalStateException()).doCallRealMethod().when(poller).awaitAndHandleNext();
 
-    try (Candidacy leader = campaign(first(), executor, failing)) {
-      verify(failing, timeout(PATIENCE.toMillis())).pollUntilInterrupted();
-      executor.submit(() -> {}).get();
-
-      assertThat(leader.term()).hasValueSatisfying(term -> assertThat(term.isHeld()).isTrue());
-    } finally {
-      executor.shutdownNow();
+    Candidacy leader = new Leadership().polling(locks(first()), poller);
+    try (leader) {
+      assertThat(poller.started).succeedsWithin(PATIENCE);
     }
   }
 
   @Test
-  void leader_thatLosesItsLease_stopsItsWorkAndCampaignsAgain() {
-    ExecutorService executor = Executors.newSingleThreadExecutor();
+  void leader_thatLosesItsLease_stopsItsWorkAndCampaignsAgain() throws Exception {
     Poller poller = spy(new Poller());
-    Candidacy leader = campaign(first(), executor, poller);
+    Candidacy leader = new Leadership().polling(locks(first()), poller);
     try (leader) {
       assertThat(poller.started).succeedsWithin(PATIENCE);
 
       instances.redis().reset();
 
       assertThat(poller.stopped).succeedsWithin(PATIENCE);
-      verify(poller, timeout(PATIENCE.toMillis()).times(2)).pollUntilInterrupted();
-    } finally {
-      executor.shutdownNow();
+      verify(poller, timeout(PATIENCE.toMillis()).times(2)).awaitAndHandleNext();
     }
   }
 
@@ -465,12 +454,6 @@ class ReferenceIT {
         helper.unlock("order:42");
       }
     }
-  }
-
-  private static Candidacy campaign(
-      ApplicationContext instance, ExecutorService executor, Poller poller) {
-    return new Leadership()
-        .polling(locks(instance), instance.getBean(LockProperties.class), executor, poller);
   }
 
   private static void failNextWork() {

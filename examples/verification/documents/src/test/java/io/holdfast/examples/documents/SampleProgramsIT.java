@@ -33,7 +33,7 @@ class SampleProgramsIT {
 
   static final String QUORUM = sample("docs/redlock.md", "RedLocks.connect");
   static final String TLS = sample("docs/security.md", "SslOptions");
-  static final String SHUTDOWN_HOOK = sample("docs/troubleshooting.md", "addShutdownHook");
+  static final String SHUTDOWN_HOOK = sample("docs/locks.md", "addShutdownHook");
 
   /** Within it a server replies on a machine that is busy with other tests. */
   private static final Duration BUSY = Duration.ofMinutes(1);
@@ -112,8 +112,17 @@ class SampleProgramsIT {
 
   @Test
   @DisabledOnOs(OS.WINDOWS) // It has no SIGTERM.
-  void shutdownHook_onSigterm_releasesTheLock(@Redis InMemoryRedis redis) throws Exception {
-    startHolder(redis, "System.in.read();");
+  void shutdownHook_onSigterm_letsTheHolderFinish(@Redis InMemoryRedis redis) throws Exception {
+    startHolder(
+        redis,
+        """
+        try {
+          locks.lock("order:42", hour.toBuilder().waitTime(BUSY).build())
+              .acquireAsync().toCompletableFuture().join();
+        } catch (RuntimeException refusedByTheShutdown) {
+          lease.close();
+        }
+        """);
 
     program.toHandle().destroy();
     program.waitFor();
@@ -122,12 +131,13 @@ class SampleProgramsIT {
   }
 
   @Test
-  void shutdownHook_onSystemExit_releasesTheLock(@Redis InMemoryRedis redis) throws Exception {
+  void shutdownHook_onSystemExitOfAHolder_leavesItsLockToExpire(@Redis InMemoryRedis redis)
+      throws Exception {
     startHolder(redis, "System.exit(0);");
 
     program.waitFor();
 
-    assertThat(isFree(redis)).isTrue();
+    assertThat(isFree(redis)).isFalse();
   }
 
   /** Starts a program with the shutdown hook, and waits until it holds a lock for an hour. */
@@ -164,18 +174,20 @@ class SampleProgramsIT {
       code = code.replace(address.getKey(), address.getValue());
     }
     Files.writeString(folder.resolve("Sample.java"), PROGRAM.formatted(BUSY, code));
-    program =
+    program = java("Sample.java").directory(folder.toFile()).start();
+  }
+
+  /** Prepares a JVM with the class path of the tests. */
+  static ProcessBuilder java(String... arguments) {
+    ProcessBuilder java =
         new ProcessBuilder(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-XX:TieredStopAtLevel=1",
-                "-XX:+UseSerialGC",
-                "-cp",
-                System.getProperty(
-                    "surefire.test.class.path", System.getProperty("java.class.path")),
-                "Sample.java")
-            .directory(folder.toFile())
-            .redirectErrorStream(true)
-            .start();
+            Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+            "-XX:TieredStopAtLevel=1",
+            "-XX:+UseSerialGC",
+            "-cp",
+            System.getProperty("surefire.test.class.path", System.getProperty("java.class.path")));
+    java.command().addAll(List.of(arguments));
+    return java.redirectErrorStream(true);
   }
 
   /** Returns the output of the program, which must end successfully. */

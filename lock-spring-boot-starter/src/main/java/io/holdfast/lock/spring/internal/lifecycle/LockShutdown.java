@@ -16,6 +16,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -32,7 +33,8 @@ import org.springframework.context.event.ContextClosedEvent;
  *
  * <ol>
  *   <li>{@link #limitWaits}, first of all. Otherwise web servers and schedulers would wait for
- *       threads that wait for another process.
+ *       threads that wait for another process. This step also interrupts and awaits the work of
+ *       leaders, which may use any bean.
  *   <li>{@link #awaitHolders}, while the beans that the holders use still work.
  *   <li>The other beans stop, and are destroyed if the context is closed. They can use locks. An
  *       executor may wait for its tasks here, whose leases are still renewed.
@@ -93,6 +95,7 @@ public final class LockShutdown implements ApplicationListener<ContextClosedEven
     if (limits != null) {
       limits.forEach(TimeSource.Cancellable::cancel);
     }
+    holders(clients.values()).forEach(each -> each.leaders().resume());
     waitLimits = null;
     waited = Duration.ZERO;
     startingThread = Thread.currentThread();
@@ -111,6 +114,11 @@ public final class LockShutdown implements ApplicationListener<ContextClosedEven
       // The client is that of a parent context, for example, whose own calls go on.
       calls.forEach(ActiveCalls::stopWaiting);
     }
+    long since = System.nanoTime();
+    List<Thread> ignored = Holders.stoppingThreads();
+    // Half of the time is left for the other holders.
+    awaitAll(holders, each -> each.leaders().pause(ignored), limit.dividedBy(2));
+    waited = Duration.ofNanos(System.nanoTime() - since);
   }
 
   /**
@@ -119,7 +127,7 @@ public final class LockShutdown implements ApplicationListener<ContextClosedEven
    */
   public void awaitHolders() {
     findClients();
-    long since = System.nanoTime();
+    long since = System.nanoTime() - waited.toNanos();
     calls.forEach(each -> each.drain(limit.minusNanos(System.nanoTime() - since)));
     List<Thread> ignored = new ArrayList<>(Holders.stoppingThreads());
     ignored.add(startingThread);
@@ -166,8 +174,16 @@ public final class LockShutdown implements ApplicationListener<ContextClosedEven
   }
 
   static boolean await(Collection<LockClient> clients, List<Thread> ignored, Duration time) {
-    List<CompletableFuture<Void>> released =
-        holders(clients).stream().map(each -> each.released(ignored)).toList();
+    List<Holders> holders = holders(clients);
+    for (Holders each : holders) {
+      var unused = each.leaders().pause(ignored); // A failed start has had no earlier step.
+    }
+    return awaitAll(holders, each -> each.released(ignored), time);
+  }
+
+  private static boolean awaitAll(
+      List<Holders> holders, Function<Holders, CompletableFuture<?>> step, Duration time) {
+    List<CompletableFuture<?>> released = holders.stream().map(step).toList();
     try {
       BlockingWait.join(CompletableFuture.allOf(released.toArray(CompletableFuture[]::new)), time);
       return true;

@@ -1,11 +1,21 @@
 package io.holdfast.lock.spring.internal.lifecycle;
 
+import io.holdfast.lock.DistributedLock.LeaseAction;
 import io.holdfast.lock.Leader;
 import io.holdfast.lock.LeaderElection;
+import io.holdfast.lock.LeaderElection.Candidacy;
+import io.holdfast.lock.LeaderElection.Candidate;
+import io.holdfast.lock.Lease;
 import io.holdfast.lock.LockClient;
+import io.holdfast.lock.engine.locks.Leadership;
+import io.micrometer.observation.Observation;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * An election whose candidates and observers take part again when the application context has been
@@ -41,6 +51,35 @@ final class RestartableElection implements LeaderElection {
   @Override
   public Optional<Leader> leader() {
     return refreshed.leader();
+  }
+
+  @Override
+  public Candidacy lead(LeaseAction<?> work) {
+    Objects.requireNonNull(work, "work must not be null");
+    BooleanSupplier ready = client.application::isRunning;
+    // Also of a candidate that has resigned, whose term lasts until its work has returned.
+    AtomicReference<@Nullable Lease> lastTerm = new AtomicReference<>();
+    LeaseAction<?> tracked =
+        term -> {
+          lastTerm.set(term);
+          work.run(term);
+        };
+    ClientRegistration<Candidacy> registration =
+        new ClientRegistration<>(
+            each -> Leadership.start(election.apply(each), tracked, ready, client.activeElections),
+            Candidacy::resign);
+    client.register(registration);
+    return new Candidacy() {
+      @Override
+      public Optional<Lease> term() {
+        return Optional.ofNullable(lastTerm.get()).filter(Lease::isHeld);
+      }
+
+      @Override
+      public void resign() {
+        client.unregister(registration);
+      }
+    };
   }
 
   @Override

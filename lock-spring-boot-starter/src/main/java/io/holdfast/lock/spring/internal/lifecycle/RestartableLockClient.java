@@ -21,6 +21,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.springframework.context.Lifecycle;
 import org.springframework.context.SmartLifecycle;
 import org.springframework.core.SpringProperties;
 import org.springframework.util.ReflectionUtils;
@@ -41,6 +42,11 @@ public final class RestartableLockClient implements InvocationHandler, SmartLife
 
   private static final Logger LOG = LoggerFactory.getLogger(RestartableLockClient.class);
 
+  final Lifecycle application;
+
+  /** Outlives each client, because the work of a leader can outlast a stop of the application. */
+  final Set<String> activeElections = ConcurrentHashMap.newKeySet();
+
   private final ClientSource<?> source;
   private final Duration connectTimeout;
   private final boolean failFast;
@@ -52,7 +58,12 @@ public final class RestartableLockClient implements InvocationHandler, SmartLife
   private volatile boolean stopped;
   private volatile boolean isStopIgnored;
 
-  private RestartableLockClient(ClientSource<?> source, Duration connectTimeout, boolean failFast) {
+  /** The client that {@code shutdown} has closed. It refuses callers until the next start. */
+  private volatile @Nullable LockClient shutDown;
+
+  private RestartableLockClient(
+      ClientSource<?> source, Duration connectTimeout, boolean failFast, Lifecycle application) {
+    this.application = application;
     this.source = source;
     this.connectTimeout = connectTimeout;
     this.failFast = failFast;
@@ -64,10 +75,16 @@ public final class RestartableLockClient implements InvocationHandler, SmartLife
    * @param type the interface of the client
    * @param connectTimeout how long a start tries to connect
    * @param failFast whether the start fails without Redis, instead of connecting in the background
+   * @param application the context, which must be running before a leader works
    */
   public static <C extends LockClient> C createProxy(
-      Class<C> type, ClientSource<C> source, Duration connectTimeout, boolean failFast) {
-    RestartableLockClient client = new RestartableLockClient(source, connectTimeout, failFast);
+      Class<C> type,
+      ClientSource<C> source,
+      Duration connectTimeout,
+      boolean failFast,
+      Lifecycle application) {
+    RestartableLockClient client =
+        new RestartableLockClient(source, connectTimeout, failFast, application);
     if (!isCheckpointedOnRefresh()) {
       client.connectInBackground();
     }
@@ -129,7 +146,7 @@ public final class RestartableLockClient implements InvocationHandler, SmartLife
 
   private LockClient current() {
     ClientConnector active = connector;
-    LockClient client = active == null ? null : active.clientNow();
+    LockClient client = active == null ? shutDown : active.clientNow();
     return client == null ? connectInBackground().await() : client;
   }
 
@@ -192,7 +209,13 @@ public final class RestartableLockClient implements InvocationHandler, SmartLife
   public @Nullable Object invoke(Object proxy, Method method, @Nullable Object[] arguments)
       throws Throwable {
     if (method.getName().equals("close")) {
-      close(client -> {});
+      if (holders().filter(Holders::isShuttingDown).isEmpty()) {
+        close(client -> {});
+      }
+      return null;
+    }
+    if (method.getName().equals("shutdown")) {
+      shutdown((Duration) arguments[0]);
       return null;
     }
     if (method.getName().equals("equals")) {
@@ -230,6 +253,7 @@ public final class RestartableLockClient implements InvocationHandler, SmartLife
   @Override
   public void start() {
     stopped = false;
+    shutDown = null;
     try {
       current();
       passOnListener(); // The connector may do so only after the first use.
@@ -256,6 +280,18 @@ public final class RestartableLockClient implements InvocationHandler, SmartLife
   /** Closes the current client, and leaves the locks that are still in use to expire. */
   void abandonAndClose() {
     close(client -> Holders.of(client).ifPresent(Holders::abandon));
+  }
+
+  /** Disconnects only at the end, because holders may need further locks. */
+  private void shutdown(@Nullable Duration timeout) {
+    Duration valid = Holders.requireTimeout(timeout);
+    ClientConnector active = connector;
+    LockClient client = active == null ? null : active.clientNow();
+    if (client != null) {
+      client.shutdown(valid);
+      shutDown = client;
+    }
+    abandonAndClose();
   }
 
   private void close(Consumer<LockClient> beforeClose) {

@@ -3,6 +3,8 @@ package io.holdfast.lock.spring.core.testing;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import io.holdfast.lock.Lease;
+import io.holdfast.lock.LeaseState;
 import io.holdfast.lock.LockClient;
 import io.holdfast.lock.LockType;
 import io.holdfast.lock.spring.DistributedLock;
@@ -10,6 +12,7 @@ import io.holdfast.lock.spring.FencingToken;
 import io.holdfast.lock.spring.LockAssert;
 import io.holdfast.lock.spring.LockKind;
 import io.holdfast.lock.spring.test.AutoConfigureNoOpLocks;
+import io.holdfast.lock.testkit.LeaderWork;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -112,5 +115,22 @@ class NoOpLocksTest {
   @Test
   void assertions_failWithoutTheProxy() {
     assertThat(catchThrowable(new Worker()::requireLock)).isInstanceOf(IllegalStateException.class);
+  }
+
+  @Test
+  void lead_runsTheWorkUntilTheShutdown() {
+    LeaderWork work = LeaderWork.prompt();
+    new ApplicationContextRunner()
+        .withUserConfiguration(NoOpLocks.class)
+        .run(
+            context -> {
+              LockClient locks = context.getBean(LockClient.class);
+              locks.election("feed").lead(work);
+              Lease term = work.awaitTerm(1);
+
+              locks.shutdown(Duration.ofHours(1));
+
+              assertThat(term.state()).isEqualTo(LeaseState.RELEASED);
+            });
   }
 }

@@ -1,0 +1,59 @@
+package io.holdfast.lock.engine.locks;
+
+import io.holdfast.lock.engine.runtime.Stages;
+import io.holdfast.lock.spi.BlockingWait;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeoutException;
+
+/** All {@link Leadership}s of one client, for its shutdown. Thread-safe. */
+public final class Leaders {
+
+  private static final Duration WAIT_AT_CLOSE = Duration.ofSeconds(1);
+
+  /** Each one removes itself when its thread ends. */
+  final Set<Leadership> all = ConcurrentHashMap.newKeySet();
+
+  /** See {@link Leadership#start}. */
+  final Set<String> activeElections = ConcurrentHashMap.newKeySet();
+
+  volatile boolean isPaused;
+
+  Leaders() {}
+
+  /**
+   * Interrupts the work of all leaders, and keeps the candidates out of their elections.
+   *
+   * @param ignored threads whose work is not awaited
+   * @return completes when the work has returned
+   */
+  public CompletableFuture<?> pause(Collection<Thread> ignored) {
+    isPaused = true;
+    all.forEach(Leadership::interrupt);
+    return Stages.allOf(
+        all.stream().filter(each -> !ignored.contains(each.thread)).map(each -> each.attempt));
+  }
+
+  /** Ends a pause, because the application has started again. */
+  public void resume() {
+    isPaused = false;
+  }
+
+  void resign() {
+    all.forEach(Leadership::resign);
+  }
+
+  /** Ends all terms, so that closing the client releases none whose work is still running. */
+  void close() {
+    resign();
+    try {
+      BlockingWait.join(pause(List.of()), WAIT_AT_CLOSE);
+    } catch (TimeoutException e) {
+      all.forEach(Leadership::leaveTermToExpire);
+    }
+  }
+}
