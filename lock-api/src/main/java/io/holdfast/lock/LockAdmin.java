@@ -111,10 +111,10 @@ public interface LockAdmin {
   /**
    * Releases a mutex on behalf of the holder. The lock is granted to the first waiter, or becomes
    * free. The holder is notified, and the lease becomes {@link LeaseState#LOST} with {@link
-   * LossReason#FORCE_RELEASED}. The holder considers the lease valid until the notification
-   * arrives, or at the latest until the next renewal. A paused process notices even later. For this
-   * reason the call consumes a fencing token: a resource that has seen this token rejects later
-   * writes of the old holder.
+   * LossReason#FORCE_RELEASED}. A lease of this client is already lost when the call returns.
+   * Another client considers its lease valid until the notification arrives, or at the latest until
+   * the next renewal. A paused process notices even later. For this reason the call consumes a
+   * fencing token: a resource that has seen this token rejects later writes of the old holder.
    *
    * @param lockName the name of the mutex
    * @return the old holder and the new state
@@ -129,7 +129,8 @@ public interface LockAdmin {
    * @param type the type of the lock
    * @param lockName the name of the lock
    * @param owner releases only what the client with this owner name holds, so that a lock that has
-   *     changed hands in the meantime is not affected; null for all holders
+   *     changed hands in the meantime is not affected; null for all holders. With an owner, read
+   *     locks and permits of this client are lost only when the notification arrives
    * @return the old holder and the new state
    * @throws LockUnavailableException if the backend did not reply or does not support this
    *     operation; then the lock may or may not have been released

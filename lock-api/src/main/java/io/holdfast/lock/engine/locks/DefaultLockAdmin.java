@@ -9,7 +9,9 @@ import io.holdfast.lock.LockList;
 import io.holdfast.lock.LockQuery;
 import io.holdfast.lock.LockReport;
 import io.holdfast.lock.LockType;
+import io.holdfast.lock.LossReason;
 import io.holdfast.lock.WaitingHere;
+import io.holdfast.lock.engine.lease.Grant;
 import io.holdfast.lock.engine.lease.NamedLocks;
 import io.holdfast.lock.engine.runtime.Engine;
 import io.holdfast.lock.spi.LockId;
@@ -89,7 +91,7 @@ final class DefaultLockAdmin implements LockAdmin {
 
   @Override
   public ForcedRelease forceRelease(String lockName) {
-    return release(lockName, engine.backend::forceRelease);
+    return release(LockType.MUTEX, lockName, null, engine.backend::forceRelease);
   }
 
   @Override
@@ -112,12 +114,25 @@ final class DefaultLockAdmin implements LockAdmin {
 
   @Override
   public ForcedRelease forceRelease(LockType type, String lockName, @Nullable String owner) {
-    return release(lockName, name -> engine.backend.forceRelease(new LockId(type, name), owner));
+    return release(
+        type, lockName, owner, name -> engine.backend.forceRelease(new LockId(type, name), owner));
   }
 
   private ForcedRelease release(
-      String lockName, Function<String, CompletionStage<ForcedRelease>> request) {
+      LockType type,
+      String lockName,
+      @Nullable String owner,
+      Function<String, CompletionStage<ForcedRelease>> request) {
+    LockId lock = new LockId(type, LockNameValidator.requireValid(lockName));
+    // Before the request, which may hand the lock over to a waiter of this client.
+    List<Grant> own = locks.grants(lock.family(), lockName).toList();
     ForcedRelease result = invoke(lockName, request);
+    for (Grant grant : own) {
+      // An exclusive grant is lost whoever the owner was.
+      if (result.wasHeld() && (owner == null || grant.kind().isExclusive())) {
+        grant.onLost(LossReason.FORCE_RELEASED);
+      }
+    }
     holds.onForcedRelease(lockName);
     return result;
   }
