@@ -28,6 +28,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
+import java.util.function.IntPredicate;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -42,8 +43,7 @@ import org.slf4j.LoggerFactory;
  * <p>A shutdown {@linkplain #limitWaits limits the waits}, {@linkplain #released awaits the
  * holders}, and then {@linkplain #abandon abandons} the remaining leases. Closing the client
  * without the last step would free locks whose holders still run. A framework calls each step in
- * its phase, and stops new callers itself. {@link #drain} is the whole shutdown for a program
- * without one. Thread-safe.
+ * its phase. {@link #drain} is the whole shutdown for a program without one. Thread-safe.
  */
 public final class Holders {
 
@@ -167,11 +167,7 @@ public final class Holders {
    * @param ignored threads whose leases do not count
    */
   public CompletableFuture<Void> released(Collection<Thread> ignored) {
-    Set<Integer> ignoredIds = ignored.stream().map(OwnerThread::idOf).collect(Collectors.toSet());
-    Queue<ManagedLease> held =
-        leases()
-            .filter(lease -> !ignoredIds.contains(lease.holderId()) && !lease.isAbandoned())
-            .collect(Collectors.toCollection(ArrayDeque::new));
+    Queue<ManagedLease> held = new ArrayDeque<>(awaitedLeases(ignored).toList());
     if (!held.isEmpty()) {
       LOG.info(
           "The shutdown waits for the holders of these locks: {}",
@@ -187,6 +183,11 @@ public final class Holders {
         });
   }
 
+  private Stream<ManagedLease> awaitedLeases(Collection<Thread> ignored) {
+    Set<Integer> ignoredIds = ignored.stream().map(OwnerThread::idOf).collect(Collectors.toSet());
+    return leases().filter(lease -> !ignoredIds.contains(lease.holderId()) && !lease.isAbandoned());
+  }
+
   /** Returns the timeout of a shutdown, or throws if it is invalid. */
   public static Duration requireTimeout(@Nullable Duration timeout) {
     Objects.requireNonNull(timeout, "timeout must not be null");
@@ -198,16 +199,26 @@ public final class Holders {
 
   /** Takes all steps of {@link LockClient#shutdown} except the last, which closes the client. */
   public void drain(Duration timeout) {
-    long deadline = engine.now() + timeout.toNanos();
     engine.isShuttingDown = true;
     leaders.resign();
-    admitOnlyHolders();
-    List<Thread> ignored = stoppingThreads();
-    CompletableFuture<Void> released;
-    do { // Again, because a holder may have acquired another lock before it released its first.
-      released = released(ignored);
-    } while (!released.isDone() && completesBefore(released, deadline));
+    admitOnlyHolders(threadId -> false);
+    awaitAll(stoppingThreads(), timeout);
     abandon();
+  }
+
+  /**
+   * The last wait of a framework, which then has to close the client. Refuses all callers except
+   * holders and the current thread, because work that began now would be cut off.
+   *
+   * @return whether all leases have ended in time, except those of the ignored threads
+   */
+  public boolean awaitLast(Collection<Thread> ignored, Duration timeout) {
+    if (!engine.isShuttingDown) {
+      int current = OwnerThread.idOf(Thread.currentThread());
+      // A closed client refuses callers with its own exception.
+      admitOnlyHolders(threadId -> threadId == current || engine.closed);
+    }
+    return awaitAll(ignored, timeout);
   }
 
   /** Returns whether {@link #drain} has begun. */
@@ -215,14 +226,16 @@ public final class Holders {
     return engine.isShuttingDown;
   }
 
-  private void admitOnlyHolders() {
-    locks.mayAcquire = this::isHolder;
-    endWaits(waiter -> true, Holders::isOfThread);
+  private void admitOnlyHolders(IntPredicate exempt) {
+    locks.mayAcquire = exempt.or(this::isHolder);
+    // The candidates of a framework resign later.
+    endWaits(waiter -> engine.isShuttingDown || !isElection(waiter.options), Holders::isOfThread);
     // No further thread can become a holder now, so most callers need no search of all leases.
     Map<Integer, ManagedLease> byThread = new HashMap<>();
     leases().filter(Holders::isOfThread).forEach(lease -> byThread.put(lease.holderId(), lease));
     locks.mayAcquire =
-        id -> byThread.containsKey(id) && (byThread.get(id).state().isLive() || isHolder(id));
+        exempt.or(
+            id -> byThread.containsKey(id) && (byThread.get(id).state().isLive() || isHolder(id)));
   }
 
   private boolean isHolder(int threadId) {
@@ -233,9 +246,13 @@ public final class Holders {
     return lease.holderId() != OwnerThread.NONE;
   }
 
-  private boolean completesBefore(CompletableFuture<Void> future, long deadline) {
+  private boolean awaitAll(Collection<Thread> ignored, Duration timeout) {
+    long deadline = engine.now() + timeout.toNanos();
     try {
-      BlockingWait.join(future, Duration.ofNanos(deadline - engine.now()));
+      // Repeated, because a holder may have acquired another lock before it released its first.
+      while (!engine.closed && awaitedLeases(ignored).findAny().isPresent()) {
+        BlockingWait.join(released(ignored), Duration.ofNanos(deadline - engine.now()));
+      }
       return true;
     } catch (TimeoutException e) {
       return false;
@@ -246,11 +263,7 @@ public final class Holders {
   void beforeClose(Thread closing) {
     leaders.close();
     closed.complete(null);
-    List<String> names =
-        leases()
-            .filter(lease -> lease.holderId() != OwnerThread.idOf(closing) && !lease.isAbandoned())
-            .map(ManagedLease::lockName)
-            .toList();
+    List<String> names = awaitedLeases(List.of(closing)).map(ManagedLease::lockName).toList();
     if (!names.isEmpty()) {
       LOG.warn(
           "close() frees locks that other threads may still be using: {}. Call shutdown(timeout)"

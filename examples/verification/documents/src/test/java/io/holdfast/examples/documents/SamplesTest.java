@@ -37,7 +37,7 @@ class SamplesTest {
 
   /** The samples that a test takes from their pages. */
   private static final List<String> PROGRAMS =
-      List.of(SampleProgramsIT.QUORUM, SampleProgramsIT.TLS, SampleProgramsIT.SHUTDOWN_HOOK);
+      List.of(SampleProgramsIT.QUORUM, SampleProgramsIT.TLS);
 
   /** A table row whose first cell is code: a log message. */
   private static final Pattern MESSAGE = Pattern.compile("(?m)^\\| `([^`]+ [^`]+)` \\|");

@@ -39,7 +39,8 @@ public final class ClientDestruction implements DestructionAwareBeanPostProcesso
     if (bean instanceof LockClient client
         && LockShutdown.isClosedByContext(beans, name)
         && beans.getMergedBeanDefinition(name).isSingleton()) {
-      LockShutdown.await(List.of(client), Holders.stoppingThreads(), limit.get());
+      LockShutdown.awaitLast(
+          List.of(client), Holders.stoppingThreads(), limit.get(), /* closesAll= */ true);
       LockShutdown.abandon(client);
     }
   }

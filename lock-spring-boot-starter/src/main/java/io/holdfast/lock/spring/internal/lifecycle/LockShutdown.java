@@ -131,7 +131,10 @@ public final class LockShutdown implements ApplicationListener<ContextClosedEven
     calls.forEach(each -> each.drain(limit.minusNanos(System.nanoTime() - since)));
     List<Thread> ignored = new ArrayList<>(Holders.stoppingThreads());
     ignored.add(startingThread);
-    await(clients.values(), ignored, limit.minusNanos(System.nanoTime() - since));
+    awaitAll(
+        holders(clients.values()),
+        each -> each.released(ignored),
+        limit.minusNanos(System.nanoTime() - since));
     waited = Duration.ofNanos(System.nanoTime() - since);
   }
 
@@ -164,7 +167,8 @@ public final class LockShutdown implements ApplicationListener<ContextClosedEven
     if (!starter.isAlive()) {
       ignored.add(starter);
     }
-    if (!await(clients.values(), ignored, Collections.max(List.of(limit.minus(waited), least)))) {
+    Duration rest = Collections.max(List.of(limit.minus(waited), least));
+    if (!awaitLast(clients.values(), ignored, rest, closing)) {
       LOG.warn(
           "Locks are still in use after {}. Increase holdfast.lock.shutdown.wait-for-holders if"
               + " their holders need longer",
@@ -173,12 +177,26 @@ public final class LockShutdown implements ApplicationListener<ContextClosedEven
     calls.forEach(each -> each.shut(Duration.ZERO));
   }
 
-  static boolean await(Collection<LockClient> clients, List<Thread> ignored, Duration time) {
+  /**
+   * Awaits the present holders, whose helper threads may still need locks, and then those that have
+   * begun in the meantime.
+   *
+   * @param closesAll false if the application's own clients stay open
+   */
+  static boolean awaitLast(
+      Collection<LockClient> clients, List<Thread> ignored, Duration time, boolean closesAll) {
+    long since = System.nanoTime();
     List<Holders> holders = holders(clients);
     for (Holders each : holders) {
       var unused = each.leaders().pause(ignored); // A failed start has had no earlier step.
     }
-    return awaitAll(holders, each -> each.released(ignored), time);
+    List<LockClient> ending =
+        clients.stream()
+            .filter(each -> closesAll || RestartableLockClient.of(each).isPresent())
+            .toList();
+    return awaitAll(holders, each -> each.released(ignored), time)
+        && holders(ending).stream()
+            .allMatch(each -> each.awaitLast(ignored, time.minusNanos(System.nanoTime() - since)));
   }
 
   private static boolean awaitAll(

@@ -15,8 +15,10 @@ import io.holdfast.lock.spring.OnFailure;
 import io.holdfast.lock.spring.core.Bare;
 import io.holdfast.lock.spring.core.LockFixture;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
@@ -111,6 +113,34 @@ class ShutdownTest extends LockFixture {
 
   private static void awaitWaiting(LockClient client) {
     Awaitility.await().until(() -> !client.admin().localWaiters().isEmpty());
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void threadsThatKeepLocking_areNotCutOff(boolean closes) {
+    application()
+        .run(
+            context -> {
+              LockClient locks = context.getBean(LockClient.class);
+              List<ReleaseResult> results = new CopyOnWriteArrayList<>();
+              Callable<?> loop =
+                  () -> {
+                    while (true) {
+                      Lease lease = locks.lock("busy:" + closes).acquire();
+                      Awaitility.await().pollDelay(Duration.ofMillis(100)).until(() -> true);
+                      results.add(lease.release());
+                    }
+                  };
+              List<Future<?>> loops = List.of(threads.submit(loop), threads.submit(loop));
+              awaitWaiting(locks);
+
+              Runnable end = closes ? context::close : context::stop;
+              end.run();
+
+              Awaitility.await().until(() -> loops.stream().allMatch(Future::isDone));
+              assertThat(results).containsOnly(ReleaseResult.RELEASED);
+              assertThat(isFree("busy:" + closes)).isTrue();
+            });
   }
 
   @Test
