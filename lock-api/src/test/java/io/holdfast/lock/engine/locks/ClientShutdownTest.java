@@ -8,7 +8,10 @@ import static org.awaitility.Awaitility.await;
 import io.holdfast.lock.LeaderElection.Candidacy;
 import io.holdfast.lock.Lease;
 import io.holdfast.lock.LeaseState;
+import io.holdfast.lock.LockClient;
 import io.holdfast.lock.LockUnavailableException;
+import io.holdfast.lock.engine.EngineFixture;
+import io.holdfast.lock.engine.lease.NamedLocks;
 import io.holdfast.lock.testkit.LeaderWork;
 import java.time.Duration;
 import java.util.List;
@@ -22,6 +25,10 @@ class ClientShutdownTest extends StopFixture {
 
   /** Returns when the shutdown is waiting for holders. */
   private Future<?> beginShutdown() {
+    return beginShutdown(client);
+  }
+
+  private static Future<?> beginShutdown(LockClient client) {
     FutureTask<?> shutdown = new FutureTask<>(() -> client.shutdown(HOUR), null);
     Thread thread = new Thread(shutdown);
     thread.start();
@@ -76,6 +83,30 @@ class ClientShutdownTest extends StopFixture {
   }
 
   @Test
+  void shutdown_awaitsALeaseThatBeginsDuringItsWait() throws Exception {
+    Lease first = client.lock("first").acquire();
+    Future<?> shutdown = beginShutdown();
+
+    try (Lease later = client.lock(name).acquire()) {
+      first.close();
+
+      await().during(Duration.ofMillis(200)).until(later::isHeld);
+    }
+    assertThat(shutdown).succeedsWithin(PATIENCE);
+  }
+
+  @Test
+  void caller_thatIsAdmittedJustBeforeTheShutdown_doesNotWait() {
+    Lease held = acquireWithoutThread();
+    NamedLocks locks = ((DefaultLockAdmin) client.admin()).locks;
+    locks.mayAcquire = threadId -> !beginShutdown().isDone();
+
+    assertThatThrownBy(() -> client.lock(name).tryAcquire(PATIENCE))
+        .isInstanceOf(LockUnavailableException.class);
+    held.close();
+  }
+
+  @Test
   void shutdown_keepsAHolderWaitingForItsNextLock() throws Exception {
     Lease busy = other.lock(name).acquire();
     Future<Boolean> call =
@@ -108,10 +139,11 @@ class ClientShutdownTest extends StopFixture {
 
   @Test
   void secondShutdown_withAShorterTimeout_endsBoth() {
-    Lease held = acquireWithoutThread();
-    Future<?> first = beginShutdown();
+    EngineFixture withoutTimers = new EngineFixture();
+    Lease held = withoutTimers.acquire();
+    Future<?> first = beginShutdown(withoutTimers.client);
 
-    client.shutdown(Duration.ZERO);
+    withoutTimers.client.shutdown(Duration.ZERO);
 
     assertThat(first).succeedsWithin(PATIENCE);
     assertThat(held.state()).isEqualTo(LeaseState.LOST);
