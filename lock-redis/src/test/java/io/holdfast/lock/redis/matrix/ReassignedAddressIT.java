@@ -46,7 +46,10 @@ class ReassignedAddressIT extends MatrixFixture {
 
   /** Starts a cluster of one node, with a higher epoch than a new cluster has. */
   private RealRedis singleNodeCluster() {
-    RealRedis node = closed(RealRedis.start("--cluster-enabled", "yes"));
+    return withAllSlots(closed(RealRedis.start("--cluster-enabled", "yes")));
+  }
+
+  private static RealRedis withAllSlots(RealRedis node) {
     at(node, "CLUSTER", "SET-CONFIG-EPOCH", "100");
     at(node, "CONFIG", "SET", "cluster-announce-ip", "127.0.0.1");
     at(
@@ -132,6 +135,33 @@ class ReassignedAddressIT extends MatrixFixture {
     awaitGrantBy(cluster.linked, client, LINKED);
   }
 
+  /** The other nodes drop an address when another node ID replies at its bus port. */
+  @Test
+  @Tag("slow")
+  @EnabledIf("io.holdfast.server.testing.RealRedis#isVersion7")
+  void nodeOfAnotherCluster_thatTheOwnClusterNotices_getsNoMoreRequests() throws Exception {
+    LinkedCluster cluster = closed(new LinkedCluster());
+    LockClient client = connectToCluster(cluster.healthy.uri());
+    cluster.healthy.stop(); // So that the client meets the stranger first.
+    cluster.linked.kill();
+    String bus = Integer.toString(cluster.linked.port() + 10_000);
+    RealRedis stranger =
+        withAllSlots(closed(RealRedis.start("--cluster-enabled", "yes", "--cluster-port", bus)));
+    inTime().until(() -> at(stranger, "CLUSTER", "INFO").contains("cluster_state:ok"));
+    cluster.link.reassign(stranger.port());
+    awaitQueries(stranger, 2);
+
+    cluster.healthy.resume();
+
+    await()
+        .atMost(SOON)
+        .during(Duration.ofSeconds(2))
+        .untilAsserted(
+            () ->
+                assertThatThrownBy(client.lock(LINKED)::tryAcquire)
+                    .isInstanceOf(LockUnavailableException.class));
+  }
+
   @Test
   void nodeOfAnotherCluster_atTheOnlyKnownAddress_isLeftForTheSeed() throws Exception {
     RealRedis stranger = singleNodeCluster();
@@ -174,6 +204,22 @@ class ReassignedAddressIT extends MatrixFixture {
     TcpLink former = announceNewLink(master);
 
     assertFollows(connectToCluster(master.uri()), master, former);
+  }
+
+  @Test
+  @Tag("slow")
+  void masterWithANewAddress_thatHasLostALock_endsItsLeaseBeforeTheRenewal() throws Exception {
+    LinkedCluster cluster = closed(new LinkedCluster());
+    LockClient client = connectToCluster(cluster.healthy.uri());
+    Lease lease = client.lock(LinkedCluster.name("held", true)).acquire();
+    RawRedis.at(cluster.linked.port()).awaitTrackedKey();
+    cluster.link.fail(Failure.DROPS_PACKETS);
+    at(cluster.linked, "FLUSHALL");
+
+    announceNewLink(cluster.linked);
+    awaitGrantBy(cluster.linked, client, LINKED);
+
+    await().atMost(SOON).until(() -> !lease.isHeld());
   }
 
   private void assertFollows(LockClient client, RealRedis master, TcpLink former) throws Exception {
