@@ -119,7 +119,7 @@ final class ClusterClient extends RedisClusterClient implements NodeTrials {
               if (!isRefreshFailing.getAndSet(failure != null) && failure != null) {
                 throw new CompletionException(Stages.unwrap(failure));
               }
-              return refreshed;
+              return null;
             });
   }
 
