@@ -253,7 +253,7 @@ public abstract class ReadWriteContract extends ContractKit {
   @Test
   void writer_afterAReaderDied_isGrantedWhenItsLeaseExpires() throws Exception {
     LockOptions fixed = options().fixedLease(SHORT).build();
-    Lease dead = client().readWriteLock(name, fixed).readLock().acquire();
+    Lease dead = clientForShortLeases().readWriteLock(name, fixed).readLock().acquire();
 
     try (Lease writer =
         readWriteLockOfAnotherClient().writeLock().tryAcquire(EXPIRY_WAIT).orElseThrow()) {

@@ -3,14 +3,12 @@ package io.holdfast.lock.contract;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
 import io.holdfast.lock.DistributedLock;
 import io.holdfast.lock.DistributedSemaphore;
 import io.holdfast.lock.Lease;
 import io.holdfast.lock.LeaseState;
 import io.holdfast.lock.LockOptions;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -19,24 +17,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
 /** No more permits are held than exist, they expire, and waiters are served in FIFO order. */
-public abstract class SemaphoreContract extends ContractKit {
-
-  private static final Duration SOON = Duration.ofSeconds(20);
-
-  private DistributedSemaphore semaphoreOfAnotherClient(int capacity) {
-    return client().semaphore(name, capacity, HELD_FOR_AN_HOUR);
-  }
-
-  /** Queues an acquisition, and waits until it is in the backend's queue. */
-  private CompletableFuture<Lease> queued(DistributedSemaphore semaphore, int permits)
-      throws Exception {
-    CompletableFuture<Lease> waiter =
-        semaphore.permits(permits).acquireAsync().toCompletableFuture();
-    DistributedLock probe = semaphoreOfAnotherClient(4).permit();
-    await().until(() -> probe.tryAcquire().map(Lease::release).isEmpty());
-    assertThat(waiter).isNotDone();
-    return waiter;
-  }
+public abstract class SemaphoreContract extends SemaphoreKit {
 
   @Test
   void permit_allPermitsHeld_isNotGranted() throws Exception {
@@ -101,7 +82,7 @@ public abstract class SemaphoreContract extends ContractKit {
   @Test
   void permits_ofADeadHolder_areFreedWhenItsLeaseExpires() throws Exception {
     LockOptions fixed = options().fixedLease(SHORT).build();
-    Lease dead = client().semaphore(name, 2, fixed).permits(2).acquire();
+    Lease dead = clientForShortLeases().semaphore(name, 2, fixed).permits(2).acquire();
 
     try (Lease next =
         semaphoreOfAnotherClient(2).permits(2).tryAcquire(EXPIRY_WAIT).orElseThrow()) {
@@ -147,67 +128,6 @@ public abstract class SemaphoreContract extends ContractKit {
     for (CompletableFuture<Lease> waiter : waiters) {
       assertThat(waiter.get(20, SECONDS).isHeld()).isTrue();
     }
-  }
-
-  @Test
-  void changeCapacity_appliesToAllClients() throws Exception {
-    DistributedSemaphore mine = semaphoreOfAnotherClient(2);
-    DistributedSemaphore theirs = semaphoreOfAnotherClient(2);
-    assertThat(mine.capacity()).isEqualTo(2);
-
-    theirs.changeCapacity(3);
-
-    assertThat(mine.capacity()).isEqualTo(3);
-    for (int i = 0; i < 3; i++) {
-      assertThat(mine.permit().tryAcquire()).isPresent();
-    }
-    assertThat(theirs.permit().tryAcquire()).isEmpty();
-  }
-
-  @Test
-  void changeCapacity_increased_grantsWaitingRequests() throws Exception {
-    DistributedSemaphore semaphore = semaphoreOfAnotherClient(2);
-    Lease held = semaphore.permits(2).acquire();
-    CompletableFuture<Lease> waiter = queued(semaphoreOfAnotherClient(2), 1);
-
-    semaphore.changeCapacity(3);
-
-    assertThat(waiter.get(20, SECONDS).isHeld()).isTrue();
-    assertThat(held.isHeld()).isTrue();
-  }
-
-  @Test
-  void changeCapacity_belowTheHeldPermits_keepsLeasesAndDelaysNewOnes() throws Exception {
-    DistributedSemaphore semaphore = semaphoreOfAnotherClient(3);
-    List<Lease> held = new ArrayList<>();
-    for (int i = 0; i < 3; i++) {
-      held.add(semaphore.permit().acquire());
-    }
-
-    semaphore.changeCapacity(1);
-
-    assertThat(held).allMatch(Lease::isHeld);
-    assertThat(semaphore.available()).isEqualTo(-2);
-    held.get(0).release();
-    held.get(1).release();
-    assertThat(semaphore.permit().tryAcquire()).isEmpty();
-    held.get(2).release();
-    assertThat(semaphore.permit().tryAcquire()).isPresent();
-  }
-
-  @Test
-  void requestAboveTheCapacity_blocksNoOtherAndIsGrantedOnceItFits() throws Exception {
-    DistributedSemaphore semaphore = semaphoreOfAnotherClient(3);
-    semaphore.changeCapacity(1);
-    CompletableFuture<Lease> tooMany = semaphore.permits(3).acquireAsync().toCompletableFuture();
-
-    try (Lease one = semaphoreOfAnotherClient(3).permit().tryAcquire(SOON).orElseThrow()) {
-      assertThat(one.isHeld()).isTrue();
-      assertThat(tooMany).isNotDone();
-    }
-    semaphore.changeCapacity(3);
-
-    assertThat(tooMany.get(20, SECONDS).isHeld()).isTrue();
   }
 
   @Test
