@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Collectors;
 
 /**
  * One acquire request to all nodes of a quorum. Its number is part of the value that it stores on
@@ -19,6 +20,8 @@ final class Attempt {
   private final Map<QuorumNode, Integer> contacted;
   private volatile boolean ended;
   private volatile long fencingToken;
+  private volatile long ticket;
+  private volatile String slots = "[]";
   private final AtomicInteger renewals = new AtomicInteger();
   private final Shortenings shortenings = new Shortenings();
   private final Confirmations confirmations;
@@ -46,7 +49,33 @@ final class Attempt {
   /** Ends this attempt and returns the next one. */
   Attempt next() {
     end();
-    return new Attempt(key, number + 1, blockers, contacted);
+    Attempt next = new Attempt(key, number + 1, blockers, contacted);
+    next.ticket = ticket;
+    return next;
+  }
+
+  /** Returns the acquisition's place among the waiters, or zero: see shared-waiters.lua. */
+  long ticket() {
+    return ticket;
+  }
+
+  /** Takes the ticket that the nodes have proposed, unless the acquisition already has one. */
+  void takeTicket(long proposed) {
+    if (ticket == 0) {
+      ticket = proposed;
+    }
+  }
+
+  /**
+   * Returns the {@link Slots} that it requests from every node, as shared-holders.lua stores them.
+   */
+  String slots() {
+    return slots;
+  }
+
+  /** Sets the slots, before the first vote is requested. */
+  void chooseSlots(List<Integer> chosen) {
+    slots = chosen.stream().map(String::valueOf).collect(Collectors.joining(",", "[", "]"));
   }
 
   /** Records that the node is asked for its vote. */
@@ -109,8 +138,9 @@ final class Attempt {
     return confirmations;
   }
 
-  /** Returns the value of the lock's key on each node; holder.lua parses it. */
+  /** Returns the value of a mutex on each node, or the member among the holders of another lock. */
   String value(String owner) {
-    return key.token() + '.' + number + '@' + owner;
+    String value = key.token() + '.' + number + '@' + owner;
+    return NodeCommands.isShared(key) ? key.kind().permits() + " " + value : value;
   }
 }

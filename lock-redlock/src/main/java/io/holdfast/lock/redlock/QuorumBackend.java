@@ -16,8 +16,10 @@ import io.holdfast.lock.spi.LockKind;
 import io.holdfast.lock.spi.ReleaseReply;
 import io.holdfast.lock.spi.Renewal;
 import io.holdfast.lock.spi.RenewalReply;
+import io.holdfast.lock.spi.SynchronizerBackend;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -40,6 +42,7 @@ final class QuorumBackend implements LockBackend {
   private final QuorumRenewal renewal;
   private final QuorumRelease release;
   private final QuorumAdmin admin;
+  private final QuorumRecords records;
   private final MembershipCheck membership;
   private final Runnable onClose;
   private final String description;
@@ -52,9 +55,10 @@ final class QuorumBackend implements LockBackend {
         context.nodes().stream().map(QuorumNode::address).collect(Collectors.joining(", "));
     this.waiters = new QuorumWaiters(context.quorum(), context.time());
     this.admin = new QuorumAdmin(context);
+    this.records = new QuorumRecords(context, limits.longest());
     this.membership = new MembershipCheck(context);
     this.release = new QuorumRelease(context, attempts);
-    this.acquire = new QuorumAcquire(context, attempts, waiters, release);
+    this.acquire = new QuorumAcquire(context, attempts, waiters, release, new Slots(context));
     this.renewal = new QuorumRenewal(context, attempts, release);
   }
 
@@ -196,7 +200,7 @@ final class QuorumBackend implements LockBackend {
 
   @Override
   public CompletionStage<Boolean> isLocked(LockKind kind, String lockName) {
-    return admin.isLocked(lockName);
+    return admin.isLocked(kind, lockName);
   }
 
   @Override
@@ -217,6 +221,11 @@ final class QuorumBackend implements LockBackend {
   @Override
   public CompletionStage<ForcedRelease> forceRelease(LockId lock, @Nullable String owner) {
     return admin.forceRelease(lock, owner == null ? "" : owner);
+  }
+
+  @Override
+  public Optional<SynchronizerBackend> synchronizers() {
+    return Optional.of(new QuorumSynchronizers(acquire, admin, records));
   }
 
   /** Returns one future for each node, which completes when the node has been identified. */
@@ -245,6 +254,7 @@ final class QuorumBackend implements LockBackend {
     } finally {
       onClose.run();
       admin.close();
+      records.close();
       membership.close();
       context.timeouts().close();
     }

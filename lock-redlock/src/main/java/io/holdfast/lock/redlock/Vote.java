@@ -26,8 +26,17 @@ sealed interface Vote {
    * @param heldFor when that lock expires unless it is renewed; negative if it does not expire
    * @param holder a number that identifies the holder on all nodes
    * @param owner the readable name of the holder; may be empty
+   * @param ticket the place in the node's queue of a read-write lock or semaphore, or zero
    */
-  record Refused(Duration heldFor, long holder, String owner) implements Vote {
+  record Refused(Duration heldFor, long holder, String owner, long ticket) implements Vote {
+
+    /** The holder if a semaphore has enough free permits, but not the requested {@link Slots}. */
+    static final long SLOT_TAKEN = -1;
+
+    Refused(Duration heldFor, long holder, String owner) {
+      this(heldFor, holder, owner, 0);
+    }
+
     @Override
     public String describe() {
       return heldFor.isNegative()

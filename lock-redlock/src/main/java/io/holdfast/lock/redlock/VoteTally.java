@@ -2,6 +2,7 @@ package io.holdfast.lock.redlock;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
@@ -104,6 +105,19 @@ final class VoteTally {
       count += vote instanceof Vote.Refused refusal && refusal.holder() == holder ? 1 : 0;
     }
     return count;
+  }
+
+  /** Returns whether a request for other slots of the semaphore might have been granted. */
+  boolean hasWrongSlots() {
+    int wrong = refusalsFor(Vote.Refused.SLOT_TAKEN);
+    return wrong > 0 && !quorum.isLostWithout(refused - wrong + failed);
+  }
+
+  /** Returns the highest ticket among the refusals, or zero. */
+  long highestTicket() {
+    return Arrays.stream(votes)
+        .mapToLong(vote -> vote instanceof Vote.Refused refusal ? refusal.ticket() : 0)
+        .reduce(0, Math::max);
   }
 
   /** Returns whether this node has replied or failed. */

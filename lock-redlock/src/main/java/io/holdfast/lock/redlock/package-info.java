@@ -16,6 +16,9 @@
  *       FencingTokenCommit} makes the fencing token known to the nodes.
  * </ol>
  *
+ * <p>Read-write locks and semaphores take the same path with other scripts, after {@code Slots} has
+ * chosen the permits of a semaphore. {@code QuorumRecords} stores the records of scheduled jobs.
+ *
  * <p>{@code Quorum} and {@code Validity} have the calculations of the Redlock specification. All
  * classes use {@code RedisNode} and the engine's runtime, and therefore also run in virtual time on
  * simulated nodes. Waiting, renewal and lease state belong to the engine, and connections to

@@ -24,6 +24,7 @@ final class Masters {
   private DelayedRestart delayedRestart = DelayedRestart.EVERY_NODE;
   private boolean fenced = true;
   private NodeTimeout nodeTimeout = new NodeTimeout(null);
+  private Duration longestLeaseTime = Duration.ofHours(24);
   private int clients;
 
   /** Creates masters that have been running for an hour. */
@@ -36,6 +37,12 @@ final class Masters {
 
   Masters delayedRestart(DelayedRestart policy) {
     delayedRestart = policy;
+    return this;
+  }
+
+  /** Limits lease times to the quarantine, as a real client does. */
+  Masters withLeaseLimit() {
+    longestLeaseTime = MAX_LEASE;
     return this;
   }
 
@@ -98,7 +105,7 @@ final class Masters {
                         timeouts))
             .toList();
     LeaseLimits limits =
-        new LeaseLimits(nodeTimeout, Validity.DEFAULT_DRIFT_FACTOR, Duration.ofHours(24));
+        new LeaseLimits(nodeTimeout, Validity.DEFAULT_DRIFT_FACTOR, longestLeaseTime);
     QuorumContext context =
         new QuorumContext(
             nodes,

@@ -1,10 +1,13 @@
 package io.holdfast.lock.redlock;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.holdfast.lock.LockClient;
 import io.holdfast.lock.LockOptions;
-import io.holdfast.lock.contract.MutexKindsContractTest;
+import io.holdfast.lock.contract.SharedKindsContractTest;
+import io.holdfast.lock.engine.locks.JobRecords;
+import io.holdfast.lock.spi.JobUpdate;
 import io.holdfast.lock.spi.LockKind;
 import io.holdfast.lock.testkit.RealTime;
 import io.holdfast.server.testing.RespClient;
@@ -16,8 +19,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
 
-/** The contract of mutexes, multi-locks and elections, on a quorum of masters. */
-abstract class OnMasters extends MutexKindsContractTest {
+/** The contracts of all kinds of locks that a quorum of masters has. */
+abstract class OnMasters extends SharedKindsContractTest {
 
   private final Set<LockClient> impatientClients = ConcurrentHashMap.newKeySet();
 
@@ -61,18 +64,38 @@ abstract class OnMasters extends MutexKindsContractTest {
     try (LockClient client = newClient()) {
       List<ThrowingCallable> rejected =
           List.of(
-              () -> client.readWriteLock("x"),
-              () -> client.readWriteLock("x", LockOptions.defaults()),
-              () -> client.semaphore("x", 2),
-              () -> client.semaphore("x", 2, LockOptions.defaults()),
+              () -> client.semaphore("x", 2).changeCapacity(3),
+              () -> client.election("x").observe(leader -> {}),
               () -> client.latch("x", 2),
               () -> client.latch("x", 2, Duration.ofHours(1)),
               () -> client.election("x").leader());
       for (ThrowingCallable kind : rejected) {
         assertThatThrownBy(kind)
             .isInstanceOf(UnsupportedOperationException.class)
-            .hasMessageMatching("The backend at .* does not support .*");
+            .hasMessageMatching("The backend at .* does not support .*\\. Use .*");
       }
+    }
+  }
+
+  @Test
+  void jobRecord_isChangedOnlyIfItIsTheExpectedOne() {
+    assertThat(changeJobRecord("", "Zürich\n1")).isEqualTo("Zürich\n1");
+    assertThat(changeJobRecord("", "2")).isEqualTo("Zürich\n1");
+    assertThat(changeJobRecord("Zürich\n1", "3")).isEqualTo("3");
+  }
+
+  private String changeJobRecord(String expected, String replacement) {
+    LockClient client = client();
+    try {
+      JobUpdate update = new JobUpdate(expected, replacement, Duration.ofHours(1));
+      return JobRecords.of(client)
+          .orElseThrow()
+          .send("job", update)
+          .toCompletableFuture()
+          .join()
+          .record();
+    } finally {
+      takeBack(client);
     }
   }
 
@@ -91,9 +114,15 @@ abstract class OnMasters extends MutexKindsContractTest {
 
   @Override
   public void delete(LockKind.Family family, String lockName) {
+    String suffix =
+        switch (family) {
+          case READ_WRITE -> ":rw";
+          case SEMAPHORE -> ":permits";
+          default -> "";
+        };
     for (String uri : uris()) {
       try (RespClient client = RespClient.connect(URI.create(uri).getPort())) {
-        client.command("DEL", "holdfast:{" + lockName + "}");
+        client.command("DEL", "holdfast:{" + lockName + "}" + suffix);
       }
     }
   }

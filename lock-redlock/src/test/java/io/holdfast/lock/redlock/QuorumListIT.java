@@ -3,10 +3,12 @@ package io.holdfast.lock.redlock;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.holdfast.lock.Lease;
 import io.holdfast.lock.LockClient;
 import io.holdfast.lock.LockHolder;
 import io.holdfast.lock.LockList;
 import io.holdfast.lock.LockQuery;
+import io.holdfast.lock.LockReport;
 import io.holdfast.lock.LockType;
 import io.holdfast.lock.contract.ListContractTest;
 import io.holdfast.server.embedded.InMemoryRedis;
@@ -79,7 +81,7 @@ class QuorumListIT extends ListContractTest {
 
   @Override
   protected List<LockType> types() {
-    return List.of(LockType.MUTEX);
+    return List.of(LockType.MUTEX, LockType.READ_WRITE, LockType.SEMAPHORE);
   }
 
   @Test
@@ -97,6 +99,19 @@ class QuorumListIT extends ListContractTest {
 
       assertThat(list.locks()).map(LockList.Entry::lockName).containsExactly("job");
       assertThat(list.scanFailure()).isNull();
+    }
+  }
+
+  @Test
+  void inspect_ofASemaphore_hasAllHolders() throws InterruptedException {
+    try (LockClient billing = connect("permits", "billing");
+        LockClient shop = connect("permits", "shop");
+        Lease one = billing.semaphore("job", 5).permit().acquire();
+        Lease two = shop.semaphore(one.lockName(), 5).permits(2).acquire()) {
+      LockReport report = shop.admin().inspect(LockType.SEMAPHORE, "job");
+
+      assertThat(report.holders()).map(LockHolder::permits).containsExactlyInAnyOrder(1, 2);
+      assertThat(report.highestFencingToken()).isGreaterThanOrEqualTo(two.fencingToken());
     }
   }
 

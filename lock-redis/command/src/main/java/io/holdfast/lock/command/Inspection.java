@@ -197,16 +197,18 @@ final class Inspection {
     return reports;
   }
 
-  /** Returns the types to look at. A quorum has only mutexes, also for its elections. */
+  /** Returns the types to look at. A quorum has no latches, and its elections are mutexes. */
   private List<LockType> types(LockClient client) {
     LockType given = type();
     if (!(client instanceof RedLockClient)) {
       return given == null ? List.of(LockType.values()) : List.of(given);
     }
-    if (given != null && given != LockType.MUTEX && given != LockType.ELECTION) {
+    if (given == LockType.LATCH) {
       throw CommandException.usage("A quorum has no lock of type " + name(given));
     }
-    return List.of(LockType.MUTEX);
+    return given == null
+        ? List.of(LockType.MUTEX, LockType.READ_WRITE, LockType.SEMAPHORE)
+        : List.of(given == LockType.ELECTION ? LockType.MUTEX : given);
   }
 
   private LockClient connect() {

@@ -141,8 +141,17 @@ class QuorumIT {
   void release_ofAnotherType_keepsTheMutexOfThatName() throws Exception {
     try (Lease lease = service.lock("pool").acquire()) {
       assertThat(Command.call(first(3), "release", "-t", "semaphore", "pool").status())
-          .isEqualTo(64);
+          .isEqualTo(CommandException.NOT_AVAILABLE);
+      assertThat(Command.call(first(3), "release", "-t", "latch", "pool").status()).isEqualTo(64);
       assertThat(owner(lease.lockName())).isNotNull();
+    }
+  }
+
+  @Test
+  void release_findsASemaphore() throws Exception {
+    try (Lease lease = service.semaphore("exports", 2).permit().acquire()) {
+      assertThat(Command.call(first(3), "release", lease.lockName()).output())
+          .startsWith("Released lock 'exports', which shop@node-1:7 held.");
     }
   }
 

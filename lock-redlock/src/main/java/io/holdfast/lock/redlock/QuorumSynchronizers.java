@@ -1,0 +1,115 @@
+package io.holdfast.lock.redlock;
+
+import io.holdfast.lock.Leader;
+import io.holdfast.lock.spi.AcquireReply;
+import io.holdfast.lock.spi.BackendException;
+import io.holdfast.lock.spi.JobReply;
+import io.holdfast.lock.spi.JobUpdate;
+import io.holdfast.lock.spi.LatchKey;
+import io.holdfast.lock.spi.LatchReply;
+import io.holdfast.lock.spi.LeaseKey;
+import io.holdfast.lock.spi.LockKind.Family;
+import io.holdfast.lock.spi.PermitCount;
+import io.holdfast.lock.spi.SynchronizerBackend;
+import io.holdfast.lock.spi.TimeSource;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
+
+/** What read-write locks, semaphores and jobs need besides votes, renewals and releases. */
+record QuorumSynchronizers(QuorumAcquire acquire, QuorumAdmin admin, QuorumRecords records)
+    implements SynchronizerBackend {
+
+  /** An election stays a mutex, or else clients of two versions would each have a leader. */
+  @Override
+  public boolean supports(Family family) {
+    return NodeCommands.isShared(family);
+  }
+
+  @Override
+  public boolean supportsCapacityChange() {
+    return false;
+  }
+
+  @Override
+  public int maxCapacity() {
+    return Slots.MAX_CAPACITY;
+  }
+
+  /**
+   * Gets a majority for the reader, and then checks that the writer has not been removed before.
+   * The writer keeps its votes until the engine releases them, so no other writer comes between.
+   */
+  @Override
+  public CompletionStage<AcquireReply> exchange(LeaseKey held, LeaseKey replacement) {
+    return acquire
+        .acquireBeside(held, replacement)
+        .thenCompose(
+            reply ->
+                isHeld(held)
+                    .thenApply(
+                        isHeld -> {
+                          if (!isHeld) {
+                            acquire.release().releaseAll(List.of(held, replacement));
+                            return new AcquireReply.Taken(Duration.ZERO);
+                          }
+                          if (reply instanceof AcquireReply.Taken taken) {
+                            throw BackendException.transientFailure(taken.inWords().get(), null);
+                          }
+                          return reply;
+                        }));
+  }
+
+  /** A valid lease is on a node of every majority that votes. */
+  private CompletionStage<Boolean> isHeld(LeaseKey key) {
+    QuorumContext context = acquire.context();
+    Attempt attempt = acquire.attempts().current(key);
+    if (attempt == null) {
+      return CompletableFuture.completedStage(false);
+    }
+    ScriptCall check = context.commands().verification(List.of(attempt), key.leaseTime());
+    return new Voters(context)
+        .ask(check, context.majorityTimeout(key.leaseTime()), (node, reply) -> reply.get(0) == 1)
+        .thenApply(nodes -> nodes.contains(true));
+  }
+
+  @Override
+  public CompletionStage<PermitCount> permits(String lockName, int capacity) {
+    return admin.heldPermits(lockName).thenApply(held -> new PermitCount(capacity, held));
+  }
+
+  @Override
+  public CompletionStage<JobReply> job(String name, @Nullable JobUpdate update) {
+    return records.job(name, update);
+  }
+
+  // ---- never called, because the engine first checks what is supported
+
+  @Override
+  public CompletionStage<PermitCount> changeCapacity(String lockName, int capacity) {
+    throw new UnsupportedOperationException();
+  }
+
+  @Override
+  public CompletionStage<LatchReply> countDown(LatchKey latch, String party) {
+    throw new UnsupportedOperationException();
+  }
+
+  @Override
+  public CompletionStage<LatchReply> latch(LatchKey latch, Duration watchFor) {
+    throw new UnsupportedOperationException();
+  }
+
+  @Override
+  public CompletionStage<Optional<Leader>> leader(String electionName, Duration watchFor) {
+    throw new UnsupportedOperationException();
+  }
+
+  @Override
+  public TimeSource.Cancellable watch(Family family, String name, Runnable listener) {
+    throw new UnsupportedOperationException();
+  }
+}

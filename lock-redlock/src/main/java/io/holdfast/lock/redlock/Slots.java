@@ -1,0 +1,79 @@
+package io.holdfast.lock.redlock;
+
+import io.holdfast.lock.spi.LeaseKey;
+import io.holdfast.lock.spi.LockKind;
+import io.holdfast.lock.spi.LockKind.Family;
+import java.time.Duration;
+import java.util.BitSet;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
+
+/**
+ * Chooses the permits of a semaphore, which are numbered slots. A lease needs the same slots on a
+ * majority, so each slot is as exclusive as a mutex. Counting on each node is not enough: with two
+ * permits, the nodes A, B and C would admit three holders, on AB, BC and AC.
+ *
+ * <p>Any choice below the capacity is safe, and a bad one costs another attempt. Thread-safe.
+ */
+final class Slots {
+
+  /** Limits the cost of a request, which reads up to one number for every 32 slots. */
+  static final int MAX_CAPACITY = 10_000;
+
+  private final QuorumContext context;
+
+  /** Gives different slots to simultaneous requests of this client, which read the same state. */
+  private final AtomicInteger cursor;
+
+  Slots(QuorumContext context) {
+    this.context = context;
+    this.cursor = new AtomicInteger(context.commands().inbox().hashCode());
+  }
+
+  /** Reads the semaphore on a majority, and returns slots that the fewest nodes have granted. */
+  CompletionStage<List<Integer>> choose(LeaseKey key, Duration timeout) {
+    ScriptCall read = context.commands().state(Family.SEMAPHORE, key.lockName(), key.leaseTime());
+    return new Voters(context)
+        .ask(read, timeout, (node, reply) -> held(reply))
+        .thenApply(nodes -> choose(key.kind(), nodes));
+  }
+
+  private List<Integer> choose(LockKind kind, List<BitSet> nodes) {
+    BitSet free = new BitSet();
+    for (int votes = 1; free.cardinality() < kind.permits(); votes++) {
+      free.set(0, kind.capacity());
+      free.andNot(heldOn(votes, nodes));
+    }
+    int first = Math.floorMod(cursor.getAndAdd(kind.permits()), free.cardinality());
+    return IntStream.concat(free.stream(), free.stream())
+        .skip(first)
+        .limit(kind.permits())
+        .boxed()
+        .toList();
+  }
+
+  /** Returns the slots in a reply of shared-state.lua. */
+  static BitSet held(List<Long> reply) {
+    long[] words = new long[MAX_CAPACITY / Long.SIZE + 1];
+    for (int i = 1; i < reply.size(); i += 2) {
+      int half = reply.get(i).intValue();
+      words[half / 2] |= reply.get(i + 1) << (half % 2 * Integer.SIZE);
+    }
+    return BitSet.valueOf(words);
+  }
+
+  /** Returns the slots that are held on at least that many of the nodes. */
+  static BitSet heldOn(int votes, List<BitSet> nodes) {
+    BitSet held = new BitSet();
+    for (int i = 0; i < nodes.size(); i++) {
+      BitSet fromHere = (BitSet) nodes.get(i).clone();
+      if (votes > 1) {
+        fromHere.and(heldOn(votes - 1, nodes.subList(i + 1, nodes.size())));
+      }
+      held.or(fromHere);
+    }
+    return held;
+  }
+}

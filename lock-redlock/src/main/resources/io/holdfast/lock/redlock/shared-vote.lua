@@ -1,0 +1,78 @@
+-- Requests the vote of one node of a quorum for a read-write lock or semaphore.
+--
+-- KEYS  as for vote.lua
+-- ARGV
+--   holder, slots                 the vote: see shared-holders.lua
+--   lease, wait, minFencingToken  see vote.lua
+--   waiter                        see shared-waiters.lua
+--   ticket                        its place among the waiters; 0 if it has none yet; empty for a client that has the
+--                                 lock already, and therefore overtakes them
+--   writer                        the token of the write lease that is being downgraded, or empty
+-- Returns as vote.lua. Instead of REFUSED, a waiter gets its ticket, negated. The holder is SLOT_TAKEN if other slots
+--         would have been granted
+
+local key, waiters, counter = KEYS[1], KEYS[2], KEYS[3]
+local holder, slots, lease, wait, minFencingToken, waiter, ticket, writer = unpack(ARGV)
+local permits, token, attempt = string.match(holder, '^(%d+) ([^.]+)%.(%d+)')
+local SLOT_TAKEN = -1
+
+-- @include common/clock.lua: fencingTokenAt, serverTime
+-- @include common/results.lua: GRANTED, REFUSED
+-- @include common/shared.lua: MIN_TIME
+-- @include holder.lua: digestOf
+-- @include shared-holders.lua: addVote, expireVotes, findVote, isAnySlotHeld, removeVote
+local now = serverTime()
+local held = expireVotes(key, now)
+local hasWaiters = redis.call('EXISTS', waiters) == 1
+
+local function grant(replaced)
+  local least = minFencingToken ~= '' and (minFencingToken + 0 > now + 0 and minFencingToken or now)
+  local fencingToken = least and fencingTokenAt(counter, least) or '0'
+  held = replaced and removeVote(key, held, replaced) or held
+  addVote(key, held, {holder = holder, slots = slots, lease = lease}, now, fencingToken)
+  return {GRANTED, tonumber(fencingToken), tonumber(now)}
+end
+
+-- Case 1: the lock is free, and nobody waits.
+if held == 0 and not hasWaiters then
+  return grant()
+end
+
+-- Case 2: the request is repeated, and must not shorten the lease; or a later attempt has overtaken it.
+local own = findVote(key, token)
+if own and own.holder == holder and own.slots == slots then
+  lease = string.format('%.0f', math.max(tonumber(lease), math.ceil((redis.call('ZSCORE', key, holder) - now) / 1000)))
+  return grant(own)
+elseif own and own.attempt > tonumber(attempt) then
+  return {REFUSED, -1, tonumber(now), 0}
+elseif own then
+  held = removeVote(key, held, own)
+end
+
+-- Case 3: the holders and the earlier waiters leave enough permits, and the slots are free.
+-- @include shared-waiters.lua: dequeue, enqueue, serve, startTurn
+local downgraded = writer ~= '' and findVote(key, writer)
+local taken = held - (downgraded and downgraded.permits or 0)
+if hasWaiters and ticket ~= '' then
+  ticket = wait ~= '0' and enqueue(waiters, waiter, ticket, now, wait) or ticket
+  taken = serve(waiters, taken, now, waiter)
+end
+local fits = taken + permits <= tonumber(string.match(waiter, ' (%d+)'))
+if fits and not isAnySlotHeld(key, slots) then
+  local reply = grant()
+  if hasWaiters then
+    dequeue(waiters, waiter)
+    serve(waiters, held + permits, now)
+  end
+  return reply
+end
+
+-- Case 4: refused. The first entry is the same on all nodes that have the same holders.
+local result = wait == '0' and REFUSED or -enqueue(waiters, waiter, ticket, now, wait)
+if fits and wait ~= '0' then
+  startTurn(waiters, waiter, now)
+end
+local entry = redis.call('ZRANGEBYSCORE', key, '4294967296', '+inf', 'LIMIT', '0', '1')[1] or '@'
+local firstEnd = redis.call('ZRANGEBYSCORE', key, MIN_TIME, '+inf', 'WITHSCORES', 'LIMIT', '0', '1')[2]
+return {math.floor(result), firstEnd and math.ceil((firstEnd - now) / 1000) or -1, tonumber(now),
+    fits and SLOT_TAKEN or digestOf(entry), string.byte(string.match(entry, '@(.*)'), 1, 128)}
