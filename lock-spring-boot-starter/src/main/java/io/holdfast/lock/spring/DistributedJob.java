@@ -32,8 +32,7 @@ import org.springframework.core.annotation.AliasFor;
  * <p>If Redis is unavailable when a run is due, the instance retries. A {@code cron} job retries
  * for half a period, but for at least a second and at most a minute, or for its {@code catchUp}
  * time. Other jobs retry until the run starts. If Redis loses the record, one run may be repeated.
- * The application fails to start if the locks are on a quorum, or if the method has no
- * {@code @Scheduled}. See docs/jobs.md.
+ * The application fails to start if the method has no {@code @Scheduled}. See docs/jobs.md.
  *
  * <h2>When a run starts</h2>
  *
@@ -147,14 +146,15 @@ import org.springframework.core.annotation.AliasFor;
  *
  * <h2>Clocks</h2>
  *
- * <p>{@code fixedRate} and {@code fixedDelay} use Redis's clock. Spring computes the times of a
- * {@code cron} job, including daylight saving time. Such a job runs when the first instance fires,
- * if that instance's clock is at most a minute ahead of Redis's clock. An instance that is further
- * ahead logs a warning, and calls again at the scheduled time by Redis's clock. An instance whose
- * clock is late runs the job only if no instance has run that time or a later time. Schedules with
- * several times a minute are an exception: if all instances miss 03:00:00 and one instance runs
- * 03:00:10, an instance that is 20 seconds late still runs 03:00:00. That instance may skip the
- * time if the clock is late by a minute or more, or if about eight later times have run.
+ * <p>{@code fixedRate} and {@code fixedDelay} use Redis's clock. On a quorum, that is the median of
+ * the masters' clocks. Spring computes the times of a {@code cron} job, including daylight saving
+ * time. Such a job runs when the first instance fires, if that instance's clock is at most a minute
+ * ahead of Redis's clock. An instance that is further ahead logs a warning, and calls again at the
+ * scheduled time by Redis's clock. An instance whose clock is late runs the job only if no instance
+ * has run that time or a later time. Schedules with several times a minute are an exception: if all
+ * instances miss 03:00:00 and one instance runs 03:00:10, an instance that is 20 seconds late still
+ * runs 03:00:00. That instance may skip the time if the clock is late by a minute or more, or if
+ * about eight later times have run.
  *
  * <p>In tests, {@code @AutoConfigureInMemoryLocks} keeps the job's record in memory. With
  * {@code @AutoConfigureNoOpLocks}, every call runs.

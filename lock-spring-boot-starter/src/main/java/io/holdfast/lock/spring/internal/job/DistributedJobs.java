@@ -1,7 +1,5 @@
 package io.holdfast.lock.spring.internal.job;
 
-import io.holdfast.lock.LockClient;
-import io.holdfast.lock.redlock.RedLockClient;
 import io.holdfast.lock.spi.BlockingWait;
 import io.holdfast.lock.spring.DistributedJob;
 import io.holdfast.lock.spring.LockKind;
@@ -127,7 +125,6 @@ public final class DistributedJobs implements SchedulingConfigurer {
       @Nullable Object bean,
       LockOperation operation,
       LockInterceptor interceptor) {
-    requireSingleRedis(operation);
     List<JobSchedule> schedules = distinctSchedulesOf(operation.method());
     CatchUp catchUp = catchUpOf(operation.method());
     String name = Job.nameOf(operation);
@@ -159,19 +156,6 @@ public final class DistributedJobs implements SchedulingConfigurer {
         && OptionalClasses.isPresent("io.micrometer.core.instrument.MeterRegistry")
         && metered.add(job)) {
       JobMeters.register(job, beans);
-    }
-  }
-
-  private void requireSingleRedis(LockOperation operation) {
-    LockedMethod method = operation.method();
-    LockClient client =
-        operation.client().isEmpty()
-            ? beans.getBean(LockClient.class)
-            : beans.getBean(operation.client(), LockClient.class);
-    if (client instanceof RedLockClient) {
-      throw method.invalid(
-          "its locks are on a quorum, but a job needs the record and the clock of one Redis",
-          "Add a LockClient bean for one Redis, and name it: @DistributedJob(client = \"...\")");
     }
   }
 

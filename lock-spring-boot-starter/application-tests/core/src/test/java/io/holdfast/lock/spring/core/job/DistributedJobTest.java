@@ -15,6 +15,7 @@ import io.holdfast.lock.spring.internal.call.FencedCalls;
 import io.holdfast.lock.spring.internal.job.JobReport;
 import io.holdfast.lock.spring.internal.job.JobReport.Result;
 import io.holdfast.lock.spring.internal.job.JobReport.Skip;
+import io.holdfast.server.embedded.InMemoryRedis;
 import io.holdfast.server.embedded.Snapshot;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.io.Serial;
@@ -121,9 +122,10 @@ class DistributedJobTest extends VirtualJobs {
         start(OfMono.class, "holdfast.lock.shutdown.wait-for-holders=10ms");
     work.body = CompletableFuture::new;
     time.advance(HOUR);
-    Snapshot inTheRun = redis.snapshot();
+    List<Snapshot> inTheRun = servers.stream().map(InMemoryRedis::snapshot).toList();
     ending.close();
-    redis.restore(inTheRun); // Undoes what a killed process could not have done.
+    // Undoes what a killed process could not have done.
+    servers.forEach(redis -> redis.restore(inTheRun.get(servers.indexOf(redis))));
 
     time.advance(Duration.ofMinutes(95));
     assertThat(work.runs).hasSize(1);
@@ -351,7 +353,7 @@ class DistributedJobTest extends VirtualJobs {
 
   /** Stops the server until a request has timed out. */
   private void stallRedis(ConfigurableApplicationContext instance, Runnable afterwards) {
-    redis.stop();
+    servers.forEach(InMemoryRedis::stop);
     CompletableFuture<Void> unused =
         CompletableFuture.runAsync(
             () -> {
@@ -360,7 +362,7 @@ class DistributedJobTest extends VirtualJobs {
                   assertThat(report(instance).error()).contains("unavailable");
                 }
               } finally {
-                redis.resume();
+                servers.forEach(InMemoryRedis::resume);
               }
             },
             task -> new Thread(task).start());
@@ -369,8 +371,7 @@ class DistributedJobTest extends VirtualJobs {
 
   @Test
   void redisAwayWhenARunIsDue_isTriedAgain() {
-    ConfigurableApplicationContext instance =
-        start(Delay.class, "holdfast.lock.redis.request-timeout=200ms");
+    ConfigurableApplicationContext instance = start(Delay.class, timeout("200ms"));
 
     stallRedis(instance, () -> time.advanceUntil(() -> !work.runs.isEmpty()));
 
@@ -381,8 +382,7 @@ class DistributedJobTest extends VirtualJobs {
   @Test
   @Tag("ci")
   void redisAwayWhenARunEnds_stillLearnsOfTheEnd() {
-    ConfigurableApplicationContext instance =
-        start(Delay.class, "holdfast.lock.redis.request-timeout=200ms");
+    ConfigurableApplicationContext instance = start(Delay.class, timeout("200ms"));
     work.once(() -> stallRedis(instance, () -> {}));
 
     time.advance(AT_ONCE);
@@ -394,8 +394,8 @@ class DistributedJobTest extends VirtualJobs {
   @Tag("ci")
   void redisAwayForTooLong_failsTheCall() {
     ConfigurableApplicationContext instance =
-        start(Delay.class, "job.delay=PT1S", "holdfast.lock.redis.request-timeout=200ms");
-    redis.stop();
+        start(Delay.class, "job.delay=PT1S", timeout("200ms"));
+    servers.forEach(InMemoryRedis::stop);
 
     time.advanceUntil(() -> !time.errors().isEmpty());
 
@@ -409,7 +409,7 @@ class DistributedJobTest extends VirtualJobs {
     ConfigurableApplicationContext second = start(Cron.class);
     work.once(
         () -> {
-          redis.advance(Duration.ofMinutes(3));
+          servers.forEach(redis -> redis.advance(Duration.ofMinutes(3)));
           throw new IllegalStateException("card 4711 is blocked");
         });
 

@@ -151,7 +151,7 @@ class JobCatchUpTest extends VirtualJobs {
             .web(WebApplicationType.NONE)
             .initializers(beans)
             .properties(LockFixture.longTimeouts())
-            .run("--holdfast.lock.redis.uri=" + redis.uri())) {
+            .run(address().map("--"::concat).toArray(String[]::new))) {
       afterStart.run();
       time.advanceUntil(() -> !work.runs.isEmpty());
       awaitResult(next, Result.SUCCEEDED);

@@ -295,16 +295,15 @@ class JobSetupTest extends LockFixture {
   }
 
   @Test
-  void quorum_isRefused() {
+  void onAQuorum_runsOnBootsScheduler() {
     try (InMemoryRedis b = InMemoryRedis.start();
         InMemoryRedis c = InMemoryRedis.start()) {
-      assertRefused(
-          scheduling(bare())
-              .withBean(Yearly.class)
-              .withPropertyValues(
-                  "holdfast.lock.redlock.nodes=%s,%s,%s".formatted(redis().uri(), b.uri(), c.uri()),
-                  "holdfast.lock.redlock.delayed-restart=no-node"),
-          "on a quorum");
+      scheduling(bare())
+          .withBean(EverySecond.class)
+          .withPropertyValues(
+              "holdfast.lock.redlock.nodes=%s,%s,%s".formatted(redis().uri(), b.uri(), c.uri()),
+              "holdfast.lock.redlock.delayed-restart=no-node")
+          .run(context -> assertRunsAsAJob(context, "scheduling-"));
     }
   }
 

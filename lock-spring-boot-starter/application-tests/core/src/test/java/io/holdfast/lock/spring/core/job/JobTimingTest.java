@@ -7,6 +7,7 @@ import io.holdfast.lock.Lease;
 import io.holdfast.lock.LockClient;
 import io.holdfast.lock.spring.DistributedJob;
 import io.holdfast.lock.spring.internal.job.JobReport.Result;
+import io.holdfast.server.embedded.InMemoryRedis;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
@@ -159,17 +160,14 @@ class JobTimingTest extends VirtualJobs {
   @Test
   void redisAway_holdsUpNoOtherTask_andEachJobRunsOnceAfterwards() {
     ConfigurableApplicationContext instance =
-        start(
-            List.of(Rate.class, Delay.class, Heartbeat.class),
-            Duration.ZERO,
-            "holdfast.lock.redis.request-timeout=1s");
-    redis.stop();
+        start(List.of(Rate.class, Delay.class, Heartbeat.class), Duration.ZERO, timeout("1s"));
+    servers.forEach(InMemoryRedis::stop);
 
     time.advance(Duration.ofSeconds(15));
 
     assertThat(instance.getBean(Heartbeat.class).beats).hasValue(151);
     assertThat(time.errors()).as("calls that have given up").isEmpty();
-    redis.resume();
+    servers.forEach(InMemoryRedis::resume);
     time.advanceUntil(() -> work.runs.size() >= 2);
     assertThat(work.runs).hasSize(2);
   }

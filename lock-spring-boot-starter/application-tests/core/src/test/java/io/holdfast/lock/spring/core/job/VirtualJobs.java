@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.springframework.boot.SpringBootConfiguration;
 import org.springframework.boot.test.util.TestPropertyValues;
@@ -40,10 +41,14 @@ abstract class VirtualJobs {
   static final Duration MINUTE = Duration.ofMinutes(1);
   static final Duration AT_ONCE = Duration.ZERO;
 
-  final InMemoryRedis redis = InMemoryRedis.start();
-  final VirtualSchedulers time = new VirtualSchedulers(redis);
+  final List<InMemoryRedis> servers =
+      Stream.generate(InMemoryRedis::start).limit(this instanceof OnQuorum ? 3 : 1).toList();
+  final VirtualSchedulers time = new VirtualSchedulers(servers);
   private final List<ConfigurableApplicationContext> instances = new ArrayList<>();
   final Work work = new Work();
+
+  /** Marks a subclass that runs its tests on three masters. */
+  interface OnQuorum {}
 
   /** What the jobs of all instances do. */
   final class Work implements Supplier<CompletableFuture<?>> {
@@ -147,7 +152,23 @@ abstract class VirtualJobs {
   @AfterEach
   void stop() {
     instances.forEach(ConfigurableApplicationContext::close);
-    redis.close();
+    servers.forEach(InMemoryRedis::close);
+  }
+
+  /** Returns the properties that name the servers. */
+  Stream<String> address() {
+    String uris = String.join(",", servers.stream().map(InMemoryRedis::uri).toList());
+    return this instanceof OnQuorum
+        ? Stream.of(
+            "holdfast.lock.redlock.nodes=" + uris, "holdfast.lock.redlock.delayed-restart=no-node")
+        : Stream.of("holdfast.lock.redis.uri=" + uris);
+  }
+
+  /** Returns the property that limits the wait for a server. */
+  String timeout(String time) {
+    return "holdfast.lock."
+        + (this instanceof OnQuorum ? "redlock.node-timeout=" : "redis.request-timeout=")
+        + time;
   }
 
   ConfigurableApplicationContext start(Class<?> job, String... properties) {
@@ -158,8 +179,8 @@ abstract class VirtualJobs {
     AnnotationConfigApplicationContext context = new AnnotationConfigApplicationContext();
     instances.add(context);
     TestPropertyValues.of(LockFixture.longTimeouts())
+        .and(address())
         .and(
-            "holdfast.lock.redis.uri=" + redis.uri(),
             "holdfast.lock.owner=instance-" + instances.size(),
             "holdfast.lock.lease-time=12h") // Outlasts the jumps of the server's clock.
         .and(properties)

@@ -40,7 +40,7 @@ final class VirtualSchedulers {
   /** Keeps virtual times apart from real ones, also on a scheduler whose clock is late. */
   private static final Duration AHEAD = Duration.ofDays(2);
 
-  private final InMemoryRedis redis;
+  private final List<InMemoryRedis> servers;
   private final Queue<Call> calls =
       new PriorityBlockingQueue<>(
           16, Comparator.comparing(Call::at).thenComparingLong(Call::order));
@@ -51,8 +51,8 @@ final class VirtualSchedulers {
   private long synchronizedNanos = System.nanoTime();
   private final AtomicLong order = new AtomicLong();
 
-  VirtualSchedulers(InMemoryRedis redis) {
-    this.redis = redis;
+  VirtualSchedulers(List<InMemoryRedis> servers) {
+    this.servers = servers;
     moveTo(now.truncatedTo(ChronoUnit.HOURS).plus(AHEAD).plus(Duration.ofMinutes(10)));
   }
 
@@ -124,11 +124,11 @@ final class VirtualSchedulers {
     Duration real =
         Duration.ofNanos(System.nanoTime() - synchronizedNanos).truncatedTo(ChronoUnit.MILLIS);
     if (isExact && !real.isZero()) {
-      redis.inject(new ServerFault.ClockJump(real.negated()));
+      servers.forEach(redis -> redis.inject(new ServerFault.ClockJump(real.negated())));
       synchronizedNanos += real.toNanos();
     }
     if (time.isAfter(now)) {
-      redis.advance(Duration.between(now, time));
+      servers.forEach(redis -> redis.advance(Duration.between(now, time)));
       now = time;
     }
   }
