@@ -1,6 +1,7 @@
 package io.holdfast.lock.spring;
 
 import io.holdfast.lock.LockClient;
+import io.holdfast.lock.redlock.RedLockClient;
 import io.holdfast.lock.spring.internal.call.GuardedManagers;
 import io.holdfast.lock.spring.internal.classpath.OptionalClasses;
 import io.holdfast.lock.spring.internal.job.JobBeans;
@@ -149,7 +150,35 @@ public final class LockVerification
       warnOfOpenInView();
       caches.start(advisor.mistakes());
     }
+    operations.forEach(this::warnOfQuorumLimits);
     jobs.declareAll(operationsByBean);
+  }
+
+  /** Only warns, because the method may never be called. Creates no client for this check. */
+  private void warnOfQuorumLimits(LockOperation operation) {
+    List<String> clients = List.of(beans.getBeanNamesForType(LockClient.class, true, false));
+    for (String name : clients) {
+      boolean isDefault =
+          clients.size() == 1
+              || (beans.containsBeanDefinition(name) && beans.getBeanDefinition(name).isPrimary());
+      boolean isUsed = operation.client().isEmpty() ? isDefault : operation.client().equals(name);
+      if (isUsed && singleton(name) instanceof RedLockClient quorum) {
+        try {
+          Object unused =
+              operation.kind() == LockKind.PERMIT
+                  ? quorum.semaphore("check", operation.permits(), operation.options())
+                  : quorum.lock("check", operation.options());
+        } catch (IllegalArgumentException e) {
+          LOG.warn(
+              "Each call of {} will fail on the quorum: {}. Change the annotation. For a longer"
+                  + " lease, raise holdfast.lock.redlock.longest-lease-time on all instances",
+              operation.method(),
+              e.getMessage());
+        } catch (RuntimeException e) {
+          LOG.debug("Could not check {} against the quorum's limits", operation.method(), e);
+        }
+      }
+    }
   }
 
   /** Visits the singletons of a context and its parents, which no post-processor may have seen. */

@@ -8,7 +8,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
@@ -27,6 +26,12 @@ final class UnusedPropertyCheck {
           "redlock.connect-timeout", "redis.connect-timeout",
           "redis.request-timeout", "redlock.node-timeout",
           "redlock.node-timeout", "redis.request-timeout");
+
+  private static final String KEEP_BOTH =
+      "That bean has replaced the starter's client for all locks. Unless it has the same servers"
+          + " and key prefix, instances with and without it do not exclude each other. To keep both"
+          + " clients, add a @Primary LockClient bean with these settings, and choose the other"
+          + " bean with the annotation's 'client' attribute";
 
   /** The names, after {@code holdfast.lock.}, of the properties that have a value. */
   private final Set<String> set;
@@ -88,7 +93,9 @@ final class UnusedPropertyCheck {
         checkSentinelLogin();
       }
       case APPLICATION_REDIS -> checkOneRedis(reason, "redlock.", "redis.ssl.", "redis.sentinel.");
-      case OWN_CLIENT -> warn(reason, "key-prefix", "owner", "fail-fast", "redis.", "redlock.");
+      case OWN_CLIENT ->
+          warn(
+              reason, List.of("key-prefix", "owner", "fail-fast", "redis.", "redlock."), KEEP_BOTH);
     }
     if (hasOwnDetails(inUse)) {
       String ownBean = "the application has its own bean with connection details";
@@ -158,19 +165,20 @@ final class UnusedPropertyCheck {
 
   /** Logs those of the properties that are set. A name that ends with a dot is a group. */
   private void warn(String reason, String... names) {
+    warn(reason, List.of(names), "Remove what the application does not read itself");
+  }
+
+  private void warn(String reason, List<String> names, String advice) {
     List<String> unused =
         set.stream()
-            .filter(name -> Stream.of(names).anyMatch(name::startsWith))
+            .filter(name -> names.stream().anyMatch(name::startsWith))
             .filter(name -> !set.contains(COUNTERPARTS.getOrDefault(name, "")))
             .map(name -> KnownProperty.PREFIX + "." + name)
             .sorted()
             .toList();
     if (!unused.isEmpty()) {
       LOG.warn(
-          "The starter does not use {}, because {}. Remove what the application does not read"
-              + " itself",
-          String.join(", ", unused),
-          reason);
+          "The starter does not use {}, because {}. {}", String.join(", ", unused), reason, advice);
     }
   }
 }
