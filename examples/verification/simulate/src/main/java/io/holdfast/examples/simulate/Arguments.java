@@ -7,8 +7,8 @@ final class Arguments {
 
   static final String USAGE =
       """
-      Usage: examples/run simulate [--schedules N] [--seed S] [--beyond | --one-server | --serverless]
-             examples/run simulate --replay S [--beyond | --one-server | --serverless]
+      Usage: examples/run simulate [--schedules N] [--seed S] [KIND]
+             examples/run simulate --replay S [KIND]
 
       Runs the production code of the quorum lock in virtual time: four clients contend for one
       lock on five masters, and every grant is checked against the simulation's clock. A schedule
@@ -17,11 +17,14 @@ final class Arguments {
         --schedules N   how many schedules (default 10000)
         --seed S        the first of the consecutive seeds (default: random)
         --replay S      runs a single schedule, and prints its events
+        --help          show this text
+
+      KIND is one of:
         --beyond        with wall clocks that jump, which no lease can survive: counts overlaps and
                         the writes that the resource rejects by their fencing token
         --one-server    all kinds of locks on one server, which runs the scripts themselves
         --serverless    the same without TIME and without messages, so that waiters poll
-        --help          show this text
+        --quorum-kinds  read-write locks, semaphores and jobs on three and five masters
 
       Exit status: 0 if no guarantee was violated, 1 if one was (the first such schedule is reduced
       to the fewest faults and printed), 2 for invalid arguments.
@@ -35,6 +38,7 @@ final class Arguments {
   private boolean beyond;
   private boolean oneServer;
   private boolean serverless;
+  private boolean quorumKinds;
   private boolean help;
 
   /**
@@ -57,12 +61,16 @@ final class Arguments {
             .flag("--beyond", () -> arguments.beyond = true)
             .flag("--one-server", () -> arguments.oneServer = true)
             .flag("--serverless", () -> arguments.serverless = true)
+            .flag("--quorum-kinds", () -> arguments.quorumKinds = true)
             .read(args);
     return arguments;
   }
 
   /** Returns the schedule of a seed, of the requested kind. */
   Schedule schedule(long ofSeed) {
+    if (quorumKinds) {
+      return Schedule.ofQuorumKinds(ofSeed);
+    }
     if (serverless) {
       return Schedule.ofServerless(ofSeed);
     }
@@ -71,6 +79,9 @@ final class Arguments {
 
   /** Returns the option that replays a schedule of the same kind. */
   String kind() {
+    if (quorumKinds) {
+      return " --quorum-kinds";
+    }
     return serverless ? " --serverless" : oneServer ? " --one-server" : beyond ? " --beyond" : "";
   }
 

@@ -37,6 +37,31 @@ interface Attempt {
         : new Scope(want, client, options);
   }
 
+  /** Work under the read lease of a downgrade. */
+  record Downgraded(Lease lease) implements Attempt {
+    @Override
+    public CompletionStage<Lease> granted() {
+      return CompletableFuture.completedStage(lease);
+    }
+
+    @Override
+    public void cancel() {
+      // It has already been granted.
+    }
+
+    @Override
+    public CompletionStage<?> end() {
+      return lease
+          .releaseAsync()
+          .thenRun(
+              () -> {
+                if (lease.state() == LeaseState.LOST) {
+                  lease.ensureHeld();
+                }
+              });
+    }
+  }
+
   /** Work inside {@code withLeaseAsync}. */
   final class Scope implements Attempt {
 

@@ -342,11 +342,24 @@ sealed interface Fault {
     }
   }
 
-  /** A master's wall clock is ahead of the others from the start, by less than a lease time. */
+  /** A master's wall clock is ahead of the others from the start. */
   record ClockAhead(int master, long micros) implements Fault {
     @Override
     public void strike(World world) {
       world.master(master).jump(micros);
+    }
+  }
+
+  /** One client cannot reach a master for a while, although the other clients can. */
+  record ClientCutOff(int client, int master, long nanos) implements Fault {
+    @Override
+    public void strike(World world) {
+      world.link(client, master).cutOff(nanos);
+    }
+
+    @Override
+    public boolean losesMessages() {
+      return true;
     }
   }
 

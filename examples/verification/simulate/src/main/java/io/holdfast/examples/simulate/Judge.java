@@ -9,8 +9,10 @@ import io.holdfast.lock.spi.LockKind;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletionException;
 import java.util.stream.Stream;
 
@@ -35,6 +37,8 @@ final class Judge {
   private final Map<LockKind.Family, Long> highestWritten = new EnumMap<>(LockKind.Family.class);
   private final List<Waiting> waiting = new ArrayList<>();
   private final List<Waiting> justTimedOut = new ArrayList<>();
+  private final Set<Integer> jobTimes = new HashSet<>();
+  private String jobRecord = "";
   private long mutexFreeSinceNanos;
   private int granted;
   private int refusedWrites;
@@ -254,6 +258,37 @@ final class Judge {
       violate(
           Violation.Invariant.MAJORITY_SUFFICES,
           "%s tried a free lock: %s".formatted(client, result));
+    }
+  }
+
+  // ---- jobs
+
+  /** Returns the longest record that any client has received. Runs are only ever appended. */
+  String jobRecord() {
+    return jobRecord;
+  }
+
+  /**
+   * Checks that a reply is linearizable.
+   *
+   * @param before the result of {@link #jobRecord} when the request began
+   */
+  void jobReplied(String client, String before, String reply) {
+    if (reply.startsWith(jobRecord)) {
+      jobRecord = reply;
+    } else if (!reply.startsWith(before) || !jobRecord.startsWith(reply)) {
+      violate(
+          Violation.Invariant.RECORD_KEEPS_RUNS,
+          "%s got the record '%s' after '%s'".formatted(client, reply, jobRecord));
+    }
+  }
+
+  /** Counts a run as a grant. */
+  void jobRuns(String client, int time) {
+    granted++;
+    trace.event(client, "runs the job for time", time);
+    if (!jobTimes.add(time)) {
+      violate(Violation.Invariant.RECORD_KEEPS_RUNS, client + " repeats the run for time " + time);
     }
   }
 

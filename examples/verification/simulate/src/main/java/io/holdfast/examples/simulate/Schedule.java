@@ -34,6 +34,12 @@ record Schedule(
   static final int SHORT_LEASE_DIVISOR = 6;
 
   private static final long MILLI = 1_000_000;
+
+  /**
+   * The time between two steps of a rolling restart, which is a little more than the quarantine.
+   */
+  static final long RESTART_STEP_NANOS = 4_300 * MILLI;
+
   private static final long QUORUM_REQUEST_NANOS = 1_000 * MILLI;
   private static final long LENGTH_NANOS = 160 * MILLI;
   // An attempt can outlast several short leases.
@@ -73,7 +79,15 @@ record Schedule(
     /** No faults: checks that the waiters of one server are served in order. */
     ONE_SERVER_CALM(),
     /** An operator deletes locks on one server, and their holders must detect it soon. */
-    ONE_SERVER_DELETED(12);
+    ONE_SERVER_DELETED(12),
+    /**
+     * Readers and writers on a quorum, with the faults of a storm, late requests and partitions.
+     */
+    READERS(0, 0, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 15, 16, 16, 16),
+    /** The same for a semaphore. */
+    PERMITS(READERS.faults),
+    /** The record of a job, while the masters are emptied in a rolling restart. */
+    JOBS(2, 3, 4, 5, 6, 7, 8, 9, 10, 15, 16);
 
     @SuppressWarnings("ImmutableEnumChecker") // Nothing changes the array.
     private final int[] faults;
@@ -87,6 +101,11 @@ record Schedule(
           || this == ONE_SERVER_REORDERED
           || this == ONE_SERVER_CALM
           || this == ONE_SERVER_DELETED;
+    }
+
+    /** Returns whether the schedule uses a quorum for something other than a mutex. */
+    boolean isQuorumKind() {
+      return this == READERS || this == PERMITS || this == JOBS;
     }
 
     Kind(int... faults) {
@@ -126,6 +145,53 @@ record Schedule(
     faults.sort(Comparator.comparingLong(Planned::atNanos));
     return new Schedule(seed, kind, scale, slowReplies, List.copyOf(faults))
         .withClientTrouble(random);
+  }
+
+  /**
+   * Returns the schedule of a seed for readers, permits or a job, on masters with skewed clocks.
+   */
+  static Schedule ofQuorumKinds(long seed) {
+    SplittableRandom random = new SplittableRandom(seed ^ 0xD6E8FEB86659FD93L);
+    Kind kind = List.of(Kind.READERS, Kind.PERMITS, Kind.JOBS).get((int) (seed % 3));
+    int scale = kind == Kind.JOBS || random.nextInt(8) == 0 ? LONG : 1;
+    Schedule calm = new Schedule(seed, kind, scale, false, List.of());
+    List<Planned> faults = new ArrayList<>();
+    // Fencing tokens need clocks that differ by less than a lease time. A record does not.
+    long skewMicros = kind == Kind.JOBS ? 30_000_000 : calm.leaseTime().toMillis() * 900;
+    for (int master = 0; master < calm.masters(); master++) {
+      if (random.nextBoolean()) {
+        faults.add(new Planned(0, new Fault.ClockAhead(master, random.nextLong(skewMicros))));
+      }
+    }
+    int[] swarm = swarm(random, kind);
+    for (int i = 0; i < FAULTS; i++) {
+      faults.add(calm.planned(swarm[random.nextInt(swarm.length)], random));
+    }
+    int first = random.nextInt(calm.masters());
+    for (int step = 0; step < calm.restartSteps(); step++) {
+      Fault restart = new Fault.MasterRestartsEmpty((first + step) % calm.masters(), MILLI);
+      faults.add(new Planned(step * RESTART_STEP_NANOS + millis(random, 20, 120), restart));
+    }
+    faults.sort(Comparator.comparingLong(Planned::atNanos));
+    return calm.with(faults);
+  }
+
+  /**
+   * A job's faults surround the restarts. Only late requests may last for a whole quarantine,
+   * because a refill needs a client that reaches a majority.
+   */
+  private Planned planned(int number, SplittableRandom random) {
+    boolean isLong = random.nextBoolean() && (kind != Kind.JOBS || number == 15);
+    long at =
+        kind == Kind.JOBS
+            ? random.nextInt(restartSteps()) * RESTART_STEP_NANOS + millis(random, 0, 100)
+            : random.nextLong(lengthNanos());
+    return new Planned(at, fault(number, random, random.nextInt(masters()), isLong ? scale : 1));
+  }
+
+  /** Returns how many masters a rolling restart empties: a majority, which could lose a record. */
+  int restartSteps() {
+    return kind == Kind.JOBS ? masters() / 2 + 1 : 0;
   }
 
   /** Returns a schedule with faults for each master, so that many majorities are bare ones. */
@@ -328,6 +394,9 @@ record Schedule(
 
   /** Returns the number of masters. */
   int masters() {
+    if (kind.isQuorumKind()) {
+      return seed / 12 % 2 == 0 ? 3 : QUORUM;
+    }
     return kind.isOneServer() ? 1 : QUORUM;
   }
 
@@ -365,6 +434,7 @@ record Schedule(
       case 13 -> new Fault.SubscriptionLost(client, master);
       case 14 -> new Fault.ClientCloses(client);
       case 15 -> new Fault.RequestOvertaken(client, master, longer);
+      case 16 -> new Fault.ClientCutOff(client, master, longer);
       default ->
           new Fault.ClockJumps(master, random.nextLong(-150_000, 150_000) * Math.max(1, scale));
     };
@@ -372,7 +442,7 @@ record Schedule(
 
   /** Returns how long clients compete for the lock. */
   long lengthNanos() {
-    return LENGTH_NANOS * scale;
+    return kind == Kind.JOBS ? restartSteps() * RESTART_STEP_NANOS : LENGTH_NANOS * scale;
   }
 
   /** Returns the lease time. */

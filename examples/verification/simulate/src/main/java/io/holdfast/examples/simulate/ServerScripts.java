@@ -24,6 +24,7 @@ import io.holdfast.server.simulation.VirtualHost;
 import io.holdfast.server.simulation.VirtualPeer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
@@ -39,11 +40,16 @@ final class ServerScripts implements Scripts {
   private static final String LINE = "\r\n";
   private static final Publisher NO_CALLER = (channel, message) -> 0;
 
+  /** Starting a server and compiling its scripts would take as long as a schedule of a quorum. */
+  private static final ThreadLocal<ArrayDeque<ServerScripts>> UNUSED =
+      ThreadLocal.withInitial(ArrayDeque::new);
+
   private final VirtualHost host = new VirtualHost(1);
   private final Engine engine;
   private final Session operator;
   private final Map<Long, Session> connections = new HashMap<>();
   private Publisher caller = NO_CALLER;
+  private boolean hasTracking = true;
 
   /**
    * Creates a server.
@@ -65,6 +71,19 @@ final class ServerScripts implements Scripts {
     commands.add(new ClientCommandGroup(engine)).add(new ServerCommandGroup(engine, () -> {}));
     commands.add(new ScriptCommandGroup(engine));
     operator = engine.connect(new VirtualPeer("operator"));
+  }
+
+  /** Returns an empty master for a quorum, which tracks no keys. */
+  static ServerScripts ofQuorum() {
+    ServerScripts server = UNUSED.get().isEmpty() ? new ServerScripts(false) : UNUSED.get().pop();
+    server.hasTracking = false;
+    return server;
+  }
+
+  /** Empties a master of a quorum, and keeps it for the next schedule of this thread. */
+  void recycle() {
+    exchange(operator, "FLUSHALL", "SYNC");
+    UNUSED.get().push(this);
   }
 
   /** Messages go over the simulated links, which can lose them. */
@@ -94,7 +113,10 @@ final class ServerScripts implements Scripts {
       RedisScript script, String[] keys, String[] args, long wallMicros, Publisher publisher) {
     advanceTo(wallMicros);
     caller = publisher;
-    Session session = connections.computeIfAbsent(publisher.connection(), any -> connect());
+    Session session =
+        hasTracking
+            ? connections.computeIfAbsent(publisher.connection(), any -> connect())
+            : operator;
     String[] rest =
         Stream.of(
                 Stream.of(Integer.toString(keys.length)), Arrays.stream(keys), Arrays.stream(args))
@@ -136,8 +158,8 @@ final class ServerScripts implements Scripts {
 
   private void advanceTo(long wallMicros) {
     long ahead = wallMicros - host.wallMicros();
-    if (ahead < 0 || ahead > Duration.ofDays(1).toNanos() / 1_000) {
-      // On the first call, because the server has its own clocks.
+    if (!hasTracking || ahead < 0 || ahead > Duration.ofDays(1).toNanos() / 1_000) {
+      // On the first call, because the server has its own clocks. Only tracking needs its timers.
       host.jump(Duration.ofNanos(1_000 * ahead));
     } else {
       host.advance(Duration.ofNanos(1_000 * ahead));

@@ -55,6 +55,10 @@ record Violation(Invariant invariant, long atNanos, String detail) {
     FORCED_RELEASE_LASTS,
     /** A client holds no Java lock while it sends a request, so that its other threads go on. */
     REQUESTS_HOLD_NO_LOCK,
+    /**
+     * Each reply has all runs of a job that earlier replies had, so no time of the job runs twice.
+     */
+    RECORD_KEEPS_RUNS,
     /** A closed client leaves no timer. */
     NO_TIMER_LEFT,
     /** A closed client leaves no connection, and so no subscription. */

@@ -25,6 +25,15 @@ enum Want {
     return all.get(random.nextInt(all.size()));
   }
 
+  /** Returns a random kind among those that a schedule uses. */
+  static Want of(Schedule.Kind schedule, SplittableRandom random) {
+    return switch (schedule) {
+      case READERS -> random.nextBoolean() ? READER : WRITER;
+      case PERMITS -> random.nextInt(6) == 0 ? ALL_PERMITS : ONE_PERMIT;
+      default -> schedule.isOneServer() ? any(random) : MUTEX;
+    };
+  }
+
   /** Returns the kind of the lock with its permits. */
   LockKind kind() {
     return switch (this) {

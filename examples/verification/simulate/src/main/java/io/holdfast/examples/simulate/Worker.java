@@ -6,6 +6,7 @@ import io.holdfast.lock.LockClient;
 import io.holdfast.lock.LockOptions;
 import io.holdfast.lock.LockTimeoutException;
 import io.holdfast.lock.ReleaseResult;
+import io.holdfast.lock.engine.locks.JobRecords;
 import io.holdfast.lock.redlock.RedLockClient;
 import io.holdfast.lock.spi.LockKind;
 import java.time.Duration;
@@ -89,7 +90,16 @@ final class Worker {
     return waiting == 0 && holding == 0;
   }
 
+  /** Returns a new instance of the job on this client. */
+  JobInstance job() {
+    return new JobInstance(name, JobRecords.of(locks).orElseThrow(), machine, world);
+  }
+
   void start() {
+    if (world.schedule().kind() == Schedule.Kind.JOBS) {
+      job().start(random);
+      return;
+    }
     // After the masters of the quorum have been identified. On one server a client has two requests
     // at a time.
     for (int i = 0; i < (world.schedule().kind().isOneServer() ? 2 : 1); i++) {
@@ -142,7 +152,7 @@ final class Worker {
         random.nextInt(4) == 0
             ? Duration.ZERO
             : Duration.ofNanos(scaled(5, 120) + 4 * world.schedule().replyNanos());
-    Want want = world.schedule().kind().isOneServer() ? Want.any(random) : Want.MUTEX;
+    Want want = Want.of(world.schedule().kind(), random);
     if (isRetaining) {
       want = random.nextBoolean() ? Want.MUTEX : want;
       if (want.kind().equals(LockKind.MUTEX)) {
@@ -156,7 +166,8 @@ final class Worker {
       }
     }
     Attempt attempt = acquire(want, options.waitTime(waitTime).build(), isFixed);
-    if (world.schedule().kind().isOneServer() && random.nextInt(8) == 0) {
+    Schedule.Kind kind = world.schedule().kind();
+    if ((kind.isOneServer() || kind.isQuorumKind()) && random.nextInt(8) == 0) {
       later(random.nextLong(1 + waitTime.toNanos()), attempt::cancel);
     }
   }
@@ -319,7 +330,35 @@ final class Worker {
       later(scaled(0, 5), () -> changeLeaseTime(lease, true));
       hold = scaled(10, 80);
     }
-    later(hold, () -> giveBack(attempt, grant));
+    boolean mayDowngrade = world.schedule().kind().isQuorumKind() && grant.want() == Want.WRITER;
+    if (mayDowngrade && random.nextInt(3) == 0) {
+      later(hold, () -> downgrade(attempt, grant));
+    } else {
+      later(hold, () -> giveBack(attempt, grant));
+    }
+  }
+
+  private void downgrade(Attempt attempt, Judge.Grant writer) {
+    if (!writer.lease().isHeld()) {
+      giveBack(attempt, writer);
+      return;
+    }
+    world.trace().event(name, "downgrades token", writer.token());
+    locks
+        .readWriteLock(LOCK)
+        .downgradeAsync(writer.lease())
+        .whenComplete(
+            (lease, failure) -> {
+              if (lease == null) {
+                giveBack(attempt, writer);
+                return;
+              }
+              holding--;
+              work(
+                  new Attempt.Downgraded(lease),
+                  lease,
+                  new Judge.Grant(lease, Want.READER, false, machine, name, machine.nanoTime()));
+            });
   }
 
   /**

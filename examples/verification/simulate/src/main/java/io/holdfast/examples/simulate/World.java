@@ -54,6 +54,7 @@ final class World {
   private final List<Master> masters = new ArrayList<>();
   private final List<Worker> workers = new ArrayList<>();
   private final List<Worker> closedWorkers = new ArrayList<>();
+  private final List<ServerScripts> borrowed = new ArrayList<>();
   private int clients;
   private boolean ending;
   private boolean blocksThreads;
@@ -65,17 +66,22 @@ final class World {
     this.judge = new Judge(schedule, timeline, trace);
     for (int i = 0; i < schedule.masters(); i++) {
       masters.add(
-          new Master(
-              timeline,
-              clock(),
-              String.valueOf((char) ('A' + i)),
-              schedule.kind().isOneServer()
-                  ? () -> new ServerScripts(schedule.isServerless())
-                  : QuorumScripts::new));
+          new Master(timeline, clock(), String.valueOf((char) ('A' + i)), this::emptyMaster));
     }
     for (int i = 0; i < Schedule.CLIENTS; i++) {
       workers.add(worker());
     }
+  }
+
+  private Scripts emptyMaster() {
+    if (schedule.kind().isQuorumKind()) {
+      ServerScripts server = ServerScripts.ofQuorum();
+      borrowed.add(server);
+      return server;
+    }
+    return schedule.kind().isOneServer()
+        ? new ServerScripts(schedule.isServerless())
+        : new QuorumScripts();
   }
 
   private Clock clock() {
@@ -169,8 +175,13 @@ final class World {
     }
     timeline.runUntil(schedule.lengthNanos());
     ending = true;
-    settle();
-    judgeWhatIsLeft();
+    if (schedule.kind() == Schedule.Kind.JOBS) {
+      judgeLastRun();
+    } else {
+      settle();
+      judgeWhatIsLeft();
+    }
+    borrowed.forEach(ServerScripts::recycle);
     return new Verdict(
         judge.violations(),
         judge.granted(),
@@ -214,7 +225,9 @@ final class World {
    * masters do not reply.
    */
   void judgeValidity(Worker worker, Lease lease) {
-    if (!judge.expectsExclusion() || schedule.kind().isOneServer()) {
+    if (!judge.expectsExclusion()
+        || schedule.kind().isOneServer()
+        || schedule.kind().isQuorumKind()) {
       return;
     }
     long end = timeline.nowNanos() + worker.machine().trueNanos(lease.validity());
@@ -249,7 +262,8 @@ final class World {
       return; // The lock belongs to the last acquisition.
     }
     for (Master master : masters) {
-      if (schedule.kind().isOneServer() && master.mortalKeys() > 0) {
+      boolean hasRealScripts = schedule.kind().isOneServer() || schedule.kind().isQuorumKind();
+      if (hasRealScripts && master.mortalKeys() > 0) {
         judge.violate(
             Violation.Invariant.NO_LOCK_LEFT,
             "the server has %d keys although no lock is in use".formatted(master.mortalKeys()));
@@ -281,7 +295,11 @@ final class World {
     workers
         .get(0)
         .acquire(
-            Want.MUTEX,
+            switch (schedule.kind()) {
+              case READERS -> Want.WRITER;
+              case PERMITS -> Want.ALL_PERMITS;
+              default -> Want.MUTEX;
+            },
             LockOptions.builder()
                 .fixedLease(schedule.leaseTime())
                 .waitTime(Duration.ofSeconds(10))
@@ -294,6 +312,20 @@ final class World {
           "no client got the lock after all faults had ended: " + workers.get(0).status());
       return;
     }
+    judgeClosing();
+  }
+
+  private void judgeLastRun() {
+    int before = judge.granted();
+    workers.get(0).job().call(Integer.MAX_VALUE);
+    timeline.runUntil(timeline.nowNanos() + schedule.patienceNanos());
+    if (judge.granted() == before) {
+      judge.violate(Violation.Invariant.NO_LOCK_STUCK, "the job did not run after the restarts");
+    }
+    judgeClosing();
+  }
+
+  private void judgeClosing() {
     workers.forEach(Worker::close);
     settle();
     closedWorkers.addAll(workers);

@@ -13,9 +13,9 @@ final class Hunt {
   private Hunt() {}
 
   /** Returns the number of schedules until the first violation, or zero if there was none. */
-  static long schedulesToFind(boolean oneServer, long firstSeed, long maxSchedules) {
+  static long schedulesToFind(String schedules, long firstSeed, long maxSchedules) {
     for (long i = 0; i < maxSchedules; i++) {
-      if (!new World(schedule(oneServer, firstSeed + i), false).run().violations().isEmpty()) {
+      if (!new World(schedule(schedules, firstSeed + i), false).run().violations().isEmpty()) {
         return i + 1;
       }
     }
@@ -44,8 +44,12 @@ final class Hunt {
     }
   }
 
-  static Schedule schedule(boolean oneServer, long seed) {
-    return oneServer ? Schedule.ofOneServer(seed) : Schedule.of(seed, false);
+  static Schedule schedule(String schedules, long seed) {
+    return switch (schedules) {
+      case "one server" -> Schedule.ofOneServer(seed);
+      case "quorum kinds" -> Schedule.ofQuorumKinds(seed);
+      default -> Schedule.of(seed, false);
+    };
   }
 
   /** Returns the output of the command line, followed by its exit status. */

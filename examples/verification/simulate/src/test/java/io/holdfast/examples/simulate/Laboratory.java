@@ -38,7 +38,7 @@ final class Laboratory {
 
   /** Returns the number of schedules until the bug was found, or zero if it was not. */
   long schedulesToFind(Mutant mutant, long firstSeed, long maxSchedules) throws IOException {
-    return (long) hunt(mutant, "schedulesToFind", mutant.isOneServer(), firstSeed, maxSchedules);
+    return (long) hunt(mutant, "schedulesToFind", mutant.schedules(), firstSeed, maxSchedules);
   }
 
   /** Returns the output and exit status of the command line if the code has the bug. */

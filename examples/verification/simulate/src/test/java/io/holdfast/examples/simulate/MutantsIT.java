@@ -84,7 +84,7 @@ class MutantsIT {
     long seed = seedThatFinds(mutant);
 
     System.out.printf("%-75s found by seed %s%n", mutant, seed);
-    assertThat(new World(Hunt.schedule(mutant.isOneServer(), seed), false).run().violations())
+    assertThat(new World(Hunt.schedule(mutant.schedules(), seed), false).run().violations())
         .as("violations without the bug")
         .isEmpty();
   }

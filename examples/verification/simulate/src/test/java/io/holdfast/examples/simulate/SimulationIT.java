@@ -23,6 +23,7 @@ class SimulationIT {
   private static final long FIXED_SCHEDULES = 3_000;
   private static final long FIXED_ON_ONE_SERVER = 600;
   private static final long FIXED_ON_SERVERLESS = 120;
+  private static final long FIXED_OF_QUORUM_KINDS = 120;
   private static final long FEW = 6;
 
   private final long schedules =
@@ -90,6 +91,17 @@ class SimulationIT {
 
     assertThat(total.failedSeeds()).as("seeds with broken promises").isEmpty();
     assertThat(total.granted()).isGreaterThan(count);
+  }
+
+  @Test
+  @Tag("ci")
+  void readersPermitsAndJobs_onAQuorum_haveNoViolations() {
+    long count = Math.max(FIXED_OF_QUORUM_KINDS, schedules / 25);
+
+    Simulation.Total total = run(count, Schedule::ofQuorumKinds);
+
+    assertThat(total.failedSeeds()).as("seeds with broken promises").isEmpty();
+    assertThat(total.granted()).isGreaterThan(3 * count);
   }
 
   private Simulation.Total run(long count, LongFunction<Schedule> kind) {
