@@ -9,12 +9,9 @@
 --
 -- Only a semaphore has slots: see Slots.java.
 
--- @include common/shared.lua: MIN_TIME, addHolder, heldPermits
+-- @include common/shared.lua: MIN_TIME, heldPermits
 -- @include holder.lua: attemptOf
-
-local function entryScore(token)
-  return string.format('%.0f', 2 ^ 32 + tonumber(string.sub(redis.sha1hex(token), 1, 7), 16))
-end
+-- @include shared-grant.lua: bitOf, entryScore, markSlots
 
 local function tokenOf(holder)
   return string.match(holder, '^%d+ ([^.]*)')
@@ -32,11 +29,6 @@ local function findVote(key, token)
   end
 end
 
--- Returns the member that has the bit of a slot, and the value of that bit.
-local function bitOf(slot)
-  return string.format('%d', math.floor(slot / 32)), 2 ^ (slot % 32)
-end
-
 local function isAnySlotHeld(key, slots)
   for slot in string.gmatch(slots, '%d+') do
     local word, bit = bitOf(slot)
@@ -44,19 +36,6 @@ local function isAnySlotHeld(key, slots)
       return true
     end
   end
-end
-
-local function markSlots(key, slots, isHeld)
-  for slot in string.gmatch(slots, '%d+') do
-    local word, bit = bitOf(slot)
-    redis.call('ZINCRBY', key, string.format('%.0f', isHeld and -bit or bit), word)
-  end
-end
-
-local function addVote(key, held, vote, now, fencingToken)
-  addHolder(key, held, vote.holder, vote.lease, now, fencingToken)
-  redis.call('ZADD', key, entryScore(tokenOf(vote.holder)), vote.slots .. ' ' .. vote.holder)
-  markSlots(key, vote.slots, true)
 end
 
 -- Removes a vote from a lock of which 'held' permits are held. Returns how many remain.

@@ -4,6 +4,10 @@
 -- Returns {the permits that are held, then for each word with held slots its number and its bits}: see
 --         shared-holders.lua
 
+if redis.call('EXISTS', KEYS[1]) == 0 then
+  return {0}
+end
+
 -- @include common/clock.lua: serverTime
 -- @include shared-holders.lua: expireVotes
 local reply = {expireVotes(KEYS[1], serverTime())}

@@ -18,31 +18,38 @@ local SLOT_TAKEN = -1
 
 -- @include common/clock.lua: fencingTokenAt, serverTime
 -- @include common/results.lua: GRANTED, REFUSED
--- @include common/shared.lua: MIN_TIME
--- @include holder.lua: digestOf
--- @include shared-holders.lua: addVote, expireVotes, findVote, isAnySlotHeld, removeVote
+-- @include shared-grant.lua: addVote
 local now = serverTime()
-local held = expireVotes(key, now)
-local hasWaiters = redis.call('EXISTS', waiters) == 1
 
-local function grant(replaced)
-  local least = minFencingToken ~= '' and (minFencingToken + 0 > now + 0 and minFencingToken or now)
-  local fencingToken = least and fencingTokenAt(counter, least) or '0'
-  held = replaced and removeVote(key, held, replaced) or held
-  addVote(key, held, {holder = holder, slots = slots, lease = lease}, now, fencingToken)
+-- Called before any vote is changed, because the counter can fail.
+local function nextToken()
+  return minFencingToken == '' and '0' or
+      fencingTokenAt(counter, minFencingToken + 0 > now + 0 and minFencingToken or now)
+end
+
+local function grant(fencingToken, held)
+  addVote(key, held, {holder = holder, permits = permits, token = token, slots = slots, lease = lease}, now,
+      fencingToken)
   return {GRANTED, tonumber(fencingToken), tonumber(now)}
 end
 
 -- Case 1: the lock is free, and nobody waits.
-if held == 0 and not hasWaiters then
-  return grant()
+if redis.call('EXISTS', key, waiters) == 0 then
+  return grant(nextToken(), 0)
 end
+
+-- @include common/shared.lua: MIN_TIME
+-- @include holder.lua: digestOf
+-- @include shared-holders.lua: expireVotes, findVote, isAnySlotHeld, removeVote
+local held = expireVotes(key, now)
+local hasWaiters = redis.call('EXISTS', waiters) == 1
 
 -- Case 2: the request is repeated, and must not shorten the lease; or a later attempt has overtaken it.
 local own = findVote(key, token)
 if own and own.holder == holder and own.slots == slots then
   lease = string.format('%.0f', math.max(tonumber(lease), math.ceil((redis.call('ZSCORE', key, holder) - now) / 1000)))
-  return grant(own)
+  local fencingToken = nextToken()
+  return grant(fencingToken, removeVote(key, held, own))
 elseif own and own.attempt > tonumber(attempt) then
   return {REFUSED, -1, tonumber(now), 0}
 elseif own then
@@ -59,7 +66,7 @@ if hasWaiters and ticket ~= '' then
 end
 local fits = taken + permits <= tonumber(string.match(waiter, ' (%d+)'))
 if fits and not isAnySlotHeld(key, slots) then
-  local reply = grant()
+  local reply = grant(nextToken(), held)
   if hasWaiters then
     dequeue(waiters, waiter)
     serve(waiters, held + permits, now)

@@ -7,8 +7,21 @@
 --   ticket, wait            the place in the queue that the acquisition gets back for its vote, or 0; see vote.lua
 -- Returns for each lock RELEASED, NOT_OWNER or GONE
 
--- @include common/clock.lua: serverTime
 -- @include common/results.lua: GONE, NOT_OWNER, RELEASED
+local ALL_ATTEMPTS = '2147483647'
+
+-- Case 1: the only holder releases a single lock, and nobody waits. Holders come last in the sorted set, so the member
+-- before the last one is an entry only if there is no second holder.
+if #KEYS == 2 and ARGV[2] == ALL_ATTEMPTS then
+  local token = string.match(redis.call('ZRANGE', KEYS[1], '-2', '-2')[1] or '', '^%[%S+ %d+( [^.]+)')
+  if token and string.sub(ARGV[1], -#token) == token and redis.call('EXISTS', KEYS[2]) == 0 then
+    redis.call('DEL', KEYS[1])
+    return {RELEASED}
+  end
+end
+
+-- Case 2: all other withdrawals.
+-- @include common/clock.lua: serverTime
 -- @include shared-holders.lua: expireVotes, findVote, removeVote
 local now = serverTime()
 
