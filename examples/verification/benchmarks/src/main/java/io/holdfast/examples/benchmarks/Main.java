@@ -34,6 +34,7 @@ final class Main {
           new LossNotice(),
           new LockedQuery(),
           new QuorumAcquire(),
+          new QuorumKinds(),
           new ColdStart(),
           new SpringStarter());
 
