@@ -11,7 +11,6 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
@@ -49,7 +48,7 @@ final class QuorumRecords {
   private final Duration third;
   private final Map<String, TimeSource.Cancellable> refills = new ConcurrentHashMap<>();
   private final Map<QuorumNode, Long> clockOffsetMicros = new ConcurrentHashMap<>();
-  private final Set<CompletableFuture<?>> pending = ConcurrentHashMap.newKeySet();
+  private final Map<Operation, CompletableFuture<?>> pending = new ConcurrentHashMap<>();
   private volatile boolean closed;
 
   QuorumRecords(QuorumContext context, Duration longestLeaseTime) {
@@ -60,12 +59,13 @@ final class QuorumRecords {
 
   /** Reads a record after an optional update, and refills it until the client is closed. */
   CompletionStage<JobReply> job(String name, @Nullable JobUpdate update) {
-    CompletableFuture<JobReply> reply = new Operation(name, update).run().toCompletableFuture();
-    pending.add(reply);
+    Operation operation = new Operation(name, update);
+    CompletableFuture<JobReply> reply = operation.run().toCompletableFuture();
+    pending.put(operation, reply);
     if (refills.putIfAbsent(name, () -> {}) == null) {
       scheduleRefill(name);
     }
-    return reply.whenComplete((result, failure) -> pending.remove(reply));
+    return reply.whenComplete((result, failure) -> pending.remove(operation));
   }
 
   private void scheduleRefill(String name) {
@@ -84,7 +84,7 @@ final class QuorumRecords {
     closed = true;
     refills.values().forEach(TimeSource.Cancellable::cancel);
     BackendException failure = BackendException.transientFailure("the client is closed", null);
-    pending.forEach(reply -> reply.completeExceptionally(failure));
+    pending.values().forEach(reply -> reply.completeExceptionally(failure));
   }
 
   /**
