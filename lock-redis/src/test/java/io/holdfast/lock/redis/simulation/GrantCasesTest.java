@@ -27,7 +27,7 @@ class GrantCasesTest {
   @Test
   void eachLockOfAClient_isAGrantKind() {
     // A reentrant lock is a view of a mutex.
-    Set<String> withoutOwnLease = Set.of("reentrantLock", "latch", "admin", "close");
+    Set<String> withoutOwnLease = Set.of("reentrantLock", "latch", "admin", "close", "shutdown");
 
     assertThat(Stream.of(LockClient.class.getMethods()).map(Method::getName))
         .filteredOn(name -> !withoutOwnLease.contains(name))
