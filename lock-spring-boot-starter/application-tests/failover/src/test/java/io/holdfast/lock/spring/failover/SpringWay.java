@@ -10,6 +10,8 @@ import io.lettuce.core.RedisURI;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.springframework.boot.SpringBootVersion;
@@ -90,6 +92,11 @@ public abstract class SpringWay implements Way {
     properties.put(LOCK + "redis.connect-timeout", settings.connectTimeout().toString());
     properties.put(LOCK + "lease-time", settings.options().leaseTime().toString());
     properties.put(LOCK + "wait-time", settings.options().waitTime().toString());
+    Matcher user = Pattern.compile("//(\\w+):(\\w+)@").matcher(settings.uris().get(0));
+    if (user.find()) {
+      properties.put(REDIS + "username", user.group(1));
+      properties.put(REDIS + "password", user.group(2));
+    }
     if (settings.sentinelUser() != null) {
       properties.put(REDIS + "sentinel.username", settings.sentinelUser().name());
       properties.put(REDIS + "sentinel.password", settings.sentinelUser().password());
