@@ -74,8 +74,8 @@ class LocksPageTest {
     for (String line : Files.readAllLines(PAGE)) {
       if (line.startsWith("```")) {
         inCode = line.equals("```java");
-      } else if (line.equals("@Bean")) {
-        inCode = false; // The manual's own tests run the code that needs Spring.
+      } else if (line.equals("@Bean") || line.contains("addShutdownHook")) {
+        inCode = false; // The manual's own tests run the code that needs Spring or a process.
       } else if (inCode) {
         shown.add(line.replaceAll("//.*", "").replaceAll("\\s+", ""));
       }
