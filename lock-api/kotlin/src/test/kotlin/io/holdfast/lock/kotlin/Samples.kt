@@ -7,7 +7,7 @@ import kotlinx.coroutines.flow.Flow
 internal class Samples(private val locks: LockClient, private val shop: Shop) {
 
     interface Shop {
-        suspend fun pay(order: String, fencingToken: Long): String
+        suspend fun save(order: String, fencingToken: Long): String
 
         suspend fun clean()
 
@@ -16,7 +16,7 @@ internal class Samples(private val locks: LockClient, private val shop: Shop) {
 
     suspend fun kotlin(order: String): Pair<String, Flow<String>> {
         val receipt =
-            locks.lock("order:42").withLock { lease -> shop.pay(order, lease.fencingToken()) }
+            locks.lock("order:42").withLock { lease -> shop.save(order, lease.fencingToken()) }
         locks.lock("cleanup").withLockOrNull { shop.clean() } // null if another client holds it
         val rows = shop.rows().withLock(locks.lock("report")) // locked while it is collected
         return receipt to rows

@@ -12,6 +12,7 @@ import kotlinx.coroutines.flow.toList
 import kotlinx.coroutines.runBlocking
 import org.assertj.core.api.Assertions.assertThat
 import org.assertj.core.api.Assertions.assertThatThrownBy
+import org.awaitility.Awaitility.await
 import org.junit.jupiter.api.AfterEach
 import org.junit.jupiter.api.Tag
 import org.junit.jupiter.api.Test
@@ -42,7 +43,7 @@ class SamplesIT {
     private fun runSample(after: (String) -> Unit = {}) = runBlocking<Unit> {
         fun step(name: String) = name.also { done.add(it) }.also(after)
         val shop = object : Samples.Shop {
-            override suspend fun pay(order: String, fencingToken: Long) = step("pay")
+            override suspend fun save(order: String, fencingToken: Long) = step("save")
 
             override suspend fun clean() {
                 step("clean")
@@ -54,7 +55,7 @@ class SamplesIT {
     }
 
     @Test
-    fun busyOrder_isNotPaid() {
+    fun busyOrder_isNotSaved() {
         locks.lock("order:42").acquire().use {
             assertThatThrownBy { runSample() }.isInstanceOf(LockTimeoutException::class.java)
         }
@@ -65,7 +66,7 @@ class SamplesIT {
     fun busyCleanup_isSkipped() {
         locks.lock("cleanup").acquire().use { runSample() }
 
-        assertThat(done).containsExactly("pay", "rows")
+        assertThat(done).containsExactly("save", "rows")
     }
 
     @Test
@@ -78,7 +79,7 @@ class SamplesIT {
     }
 
     @Test
-    fun outage_beforeThePayment_paysNothing() {
+    fun outage_beforeTheOrder_savesNothing() {
         redis.close()
 
         assertThatThrownBy { runSample() }.isInstanceOf(LockUnavailableException::class.java)
@@ -86,7 +87,7 @@ class SamplesIT {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = ["pay", "clean", "rows"])
+    @ValueSource(strings = ["save", "clean", "rows"])
     fun loss_atTheEndOfAStep_throwsAlthoughTheStepIsDone(step: String) {
         assertThatThrownBy { runSample { if (it == step) redis.reset() } }
             .isInstanceOf(LeaseLostException::class.java)
@@ -94,11 +95,27 @@ class SamplesIT {
     }
 
     @Test
-    fun paymentThatThrows_canBeRepeatedAtOnce() {
-        assertThatThrownBy { runSample { error("The payment fails") } }.hasMessage("The payment fails")
+    fun shutdown_duringAStep_keepsItsLockAndRefusesTheNextStep() {
+        val hook = Thread { locks.shutdown(Duration.ofMinutes(5)) }
+
+        assertThatThrownBy {
+            runSample {
+                hook.start()
+                await().atMost(Duration.ofMinutes(1)).until { hook.state == Thread.State.TIMED_WAITING }
+                assertThat(locks.admin().inspect("order:42").owner()).isNotNull()
+            }
+        }.isInstanceOf(LockUnavailableException::class.java)
+
+        hook.join()
+        assertThat(done).containsExactly("save")
+    }
+
+    @Test
+    fun stepThatThrows_canBeRepeatedAtOnce() {
+        assertThatThrownBy { runSample { error("The step fails") } }.hasMessage("The step fails")
 
         runSample()
 
-        assertThat(done).containsExactly("pay", "pay", "clean", "rows")
+        assertThat(done).containsExactly("save", "save", "clean", "rows")
     }
 }

@@ -10,17 +10,12 @@ import io.holdfast.lock.LockClient;
 import io.holdfast.lock.fencing.FencingGuard;
 import io.holdfast.lock.fencing.StaleFencingTokenException;
 import io.holdfast.lock.spring.DistributedLock;
-import io.holdfast.lock.spring.LockAssert;
 import jakarta.persistence.Entity;
-import jakarta.persistence.EntityManager;
 import jakarta.persistence.EntityManagerFactory;
 import jakarta.persistence.Id;
-import jakarta.persistence.PersistenceContext;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.sql.SQLIntegrityConstraintViolationException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterAll;
@@ -28,8 +23,6 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Primary;
@@ -79,22 +72,6 @@ class FencingSamplesIT {
     }
   }
 
-  /** The concert's ID stands for the unique key of a payment. */
-  static class Payments {
-    @PersistenceContext EntityManager entities;
-
-    @Transactional
-    @DistributedLock(name = "payment", fenced = true)
-    public void pay(boolean isFlushed, Runnable payment) {
-      entities.persist(new Concert());
-      if (isFlushed) {
-        entities.flush();
-      }
-      LockAssert.assertHeld();
-      payment.run();
-    }
-  }
-
   static class Jpa {
     @Bean
     LocalContainerEntityManagerFactoryBean entityManagerFactory(DataSource dataSource) {
@@ -135,9 +112,7 @@ class FencingSamplesIT {
 
   @BeforeAll
   static void start() {
-    instances =
-        new TwoInstancesFixture(
-            Jpa.class, Tickets.class, Payments.class, Wallets.class, InCode.class);
+    instances = new TwoInstancesFixture(Jpa.class, Tickets.class, Wallets.class, InCode.class);
     instances.jdbc().sql("CREATE TABLE concert (id BIGINT PRIMARY KEY, sold INT)").update();
   }
 
@@ -172,24 +147,12 @@ class FencingSamplesIT {
         THROWS         | IllegalStateException      | 1    | 0
         REPEATED       | none                       | 2    | 2
         LOSS_NOTICED   | LeaseLostException         | 2    | 1
+        STOP           | none                       | 1    | 1
+        CRASH          | none                       | 2    | 1
         LOSS_UNNOTICED | StaleFencingTokenException | 2    | 1
         """);
 
     assertThat(seatsSold()).isOne();
-  }
-
-  @ParameterizedTest
-  @CsvSource({"true, 1", "false, 2"})
-  void repeatedPayment_isStoppedByItsUniqueKeyOnlyAfterAFlush(boolean isFlushed, int payments) {
-    instances.reset();
-    AtomicInteger paid = new AtomicInteger();
-    instances.first().getBean(Payments.class).pay(isFlushed, paid::incrementAndGet);
-
-    assertThatThrownBy(
-            () -> instances.second().getBean(Payments.class).pay(isFlushed, paid::incrementAndGet))
-        .hasRootCauseInstanceOf(SQLIntegrityConstraintViolationException.class);
-
-    assertThat(paid).hasValue(payments);
   }
 
   @Test
@@ -215,7 +178,9 @@ class FencingSamplesIT {
     instances.reset();
     purchase.on(instances.first());
 
-    instances.jdbc().sql(statement).update();
+    instances.first().getBean(InCode.class).close(); // Another lock has a row too.
+
+    assertThat(instances.jdbc().sql(statement).update()).isOne();
 
     assertThatThrownBy(() -> purchase.on(instances.first()))
         .isInstanceOf(StaleFencingTokenException.class);
@@ -234,6 +199,8 @@ class FencingSamplesIT {
         LOSS_NOTICED   | StaleFencingTokenException | 2    | 1
         LOSS_UNNOTICED | StaleFencingTokenException | 2    | 1
         THROWS         | IllegalStateException      | 1    | 0
+        STOP_BY_HOOK   | none                       | 1    | 1
+        CRASH          | none                       | 2    | 1
         """);
   }
 }

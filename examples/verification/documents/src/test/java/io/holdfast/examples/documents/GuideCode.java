@@ -34,10 +34,10 @@ final class GuideCode {
     }
 
     @DistributedLock(name = "account", key = "#{#id}")
-    public void payAfterACheck(long id, AtomicInteger payments) {
+    public void continueAfterACheck(long id, AtomicInteger nextSteps) {
       work.run();
       LockAssert.assertHeld();
-      payments.incrementAndGet();
+      nextSteps.incrementAndGet();
     }
   }
 
@@ -69,27 +69,27 @@ final class GuideCode {
     }
   }
 
-  static class Payments {
+  static class Bookings {
     @Autowired Work work;
 
     @Retryable(excludes = {LockException.class, StaleFencingTokenException.class})
     @Transactional
-    @DistributedLock(name = "payment", fenced = true)
-    public void pay() {
+    @DistributedLock(name = "booking", fenced = true)
+    public void book() {
       work.run();
     }
 
     @Retryable(delay = 1)
     @Transactional
-    @DistributedLock(name = "payment", fenced = true)
-    public void payWithAllRetries() {
+    @DistributedLock(name = "booking", fenced = true)
+    public void bookWithAllRetries() {
       work.run();
     }
 
     @Retryable(delay = 1, excludes = LockException.class)
     @Transactional
-    @DistributedLock(name = "payment", fenced = true)
-    public void payWithRetriesAfterARejection() {
+    @DistributedLock(name = "booking", fenced = true)
+    public void bookWithRetriesAfterARejection() {
       work.run();
     }
   }

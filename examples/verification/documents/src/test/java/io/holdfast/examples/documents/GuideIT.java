@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.holdfast.examples.documents.GuideCode.Bank;
+import io.holdfast.examples.documents.GuideCode.Bookings;
 import io.holdfast.examples.documents.GuideCode.InCode;
-import io.holdfast.examples.documents.GuideCode.Payments;
 import io.holdfast.examples.documents.GuideCode.Places;
 import io.holdfast.examples.documents.GuideCode.Reminders;
 import io.holdfast.lock.DistributedSemaphore;
@@ -61,7 +61,7 @@ class GuideIT {
             Bank.class,
             GuideCode.Accounts.class,
             InCode.class,
-            Payments.class,
+            Bookings.class,
             Reminders.class,
             GuideCode.Geocoder.class,
             Places.class);
@@ -89,6 +89,8 @@ class GuideIT {
         LOSS_UNNOTICED | none                     | 2    | 2
         THROWS         | IllegalStateException    | 1    | 0
         REPEATED       | none                     | 2    | 2
+        STOP           | none                     | 1    | 1
+        CRASH          | none                     | 2    | 1
         """);
   }
 
@@ -104,16 +106,16 @@ class GuideIT {
 
   @Test
   void assertHeld_afterANoticedLoss_preventsTheNextStep() {
-    AtomicInteger payments = new AtomicInteger();
+    AtomicInteger nextSteps = new AtomicInteger();
 
     instances.assertOutcomes(
-        instance -> instance.getBean(Bank.class).payAfterACheck(42, payments),
+        instance -> instance.getBean(Bank.class).continueAfterACheck(42, nextSteps),
         """
         event        | exception          | runs | commits
         LOSS_NOTICED | LeaseLostException | 2    | 2
         """);
 
-    assertThat(payments).hasValue(1);
+    assertThat(nextSteps).hasValue(1);
   }
 
   @Test
@@ -127,6 +129,8 @@ class GuideIT {
         LOSS_NOTICED   | LeaseLostException       | 2    | 1
         LOSS_UNNOTICED | LeaseLostException       | 2    | 2
         THROWS         | IllegalStateException    | 1    | 0
+        STOP           | none                     | 1    | 1
+        CRASH          | none                     | 2    | 1
         """);
   }
 
@@ -143,7 +147,7 @@ class GuideIT {
   @Test
   void retries_repeatOnlyWorkThatHasFailed() {
     instances.assertOutcomes(
-        instance -> instance.getBean(Payments.class).pay(),
+        instance -> instance.getBean(Bookings.class).book(),
         """
         event          | exception                  | runs | commits
         BUSY           | LockTimeoutException       | 1    | 1
@@ -151,13 +155,15 @@ class GuideIT {
         LOSS_NOTICED   | LeaseLostException         | 2    | 1
         LOSS_UNNOTICED | StaleFencingTokenException | 2    | 1
         THROWS         | none                       | 2    | 1
+        STOP           | none                       | 1    | 1
+        CRASH          | none                       | 2    | 1
         """);
   }
 
   @Test
   void retries_withoutExclusions_repeatWorkAfterALoss() {
     instances.assertOutcomes(
-        instance -> instance.getBean(Payments.class).payWithAllRetries(),
+        instance -> instance.getBean(Bookings.class).bookWithAllRetries(),
         """
         event        | exception | runs | commits
         LOSS_NOTICED | none      | 3    | 2
@@ -167,7 +173,7 @@ class GuideIT {
   @Test
   void retries_thatExcludeOnlyLockException_repeatWorkAfterARejection() {
     instances.assertOutcomes(
-        instance -> instance.getBean(Payments.class).payWithRetriesAfterARejection(),
+        instance -> instance.getBean(Bookings.class).bookWithRetriesAfterARejection(),
         """
         event          | exception | runs | commits
         LOSS_UNNOTICED | none      | 3    | 2
@@ -204,6 +210,8 @@ class GuideIT {
         REDIS_DOWN   | LockUnavailableException | 0    | 0
         LOSS_NOTICED | LeaseLostException       | 2    | 2
         REPEATED     | LockTimeoutException     | 1    | 1
+        STOP         | none                     | 1    | 1
+        CRASH        | none                     | 2    | 2
         """);
   }
 
@@ -240,6 +248,8 @@ class GuideIT {
         event      | exception                | runs | commits
         BUSY       | none                     | 2    | 2
         REDIS_DOWN | LockUnavailableException | 0    | 0
+        STOP       | none                     | 2    | 2
+        CRASH      | none                     | 2    | 2
         """);
   }
 

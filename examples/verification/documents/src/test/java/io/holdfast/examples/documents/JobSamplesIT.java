@@ -5,6 +5,7 @@ import static io.holdfast.examples.documents.TwoInstancesFixture.patiently;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.holdfast.examples.documents.TwoInstancesFixture.Event;
 import io.holdfast.examples.documents.TwoInstancesFixture.Work;
 import io.holdfast.lock.LeaseLostException;
 import io.holdfast.lock.LockException;
@@ -31,6 +32,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.context.ApplicationContext;
@@ -249,7 +251,9 @@ class JobSamplesIT {
         "LOSS_NOTICED   | LeaseLostException    | 2 | 2",
         "LOSS_UNNOTICED | none                  | 2 | 2",
         "THROWS         | IllegalStateException | 1 | 1",
-        "REPEATED       | none                  | 1 | 1"
+        "REPEATED       | none                  | 1 | 1",
+        "STOP           | none                  | 1 | 1",
+        "CRASH          | none                  | 1 | 1"
       })
   void nightlyJob_runsOnceUnlessRedisLosesItsData(String outcome) {
     start(Nightly.class);
@@ -309,6 +313,22 @@ class JobSamplesIT {
 
     assertThat(instances.runs()).isEqualTo(2);
     assertThat(instances.commits()).isOne();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"STOP, 1", "CRASH, 2"})
+  void invoices_ofAnInstanceThatEnds_areCreatedOnce(Event event, int runs) {
+    start(Invoicing.class, Invoices.class);
+    // Moves Redis's clock to the next night's 03:00, so that the crash is within catchUp.
+    LocalDate today = LocalDate.now(ZoneOffset.UTC);
+    Instant midnight = today.plusDays(1).atStartOfDay().toInstant(ZoneOffset.UTC);
+    instances.redis().advance(Duration.between(Instant.now(), midnight).plusMinutes(1));
+
+    instances.play(event, instance -> nightAfter(today, instance));
+
+    patiently().until(() -> instances.commits() == 1);
+    assertThat(instances.runs()).isEqualTo(runs);
+    assertThat(billedDay()).isEqualTo(today);
   }
 
   @Test
@@ -393,6 +413,8 @@ class JobSamplesIT {
         REDIS_DOWN   | LockUnavailableException | 0    | 0
         LOSS_NOTICED | LeaseLostException       | 2    | 2
         REPEATED     | none                     | 2    | 2
+        STOP         | none                     | 1    | 1
+        CRASH        | none                     | 2    | 2
         """);
   }
 

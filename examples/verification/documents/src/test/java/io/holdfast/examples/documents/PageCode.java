@@ -24,11 +24,11 @@ final class PageCode {
   record Row(String text) {}
 
   interface AsyncShop {
-    CompletionStage<Receipt> pay(String order, long fencingToken);
+    CompletionStage<Receipt> save(String order, long fencingToken);
   }
 
   interface ReactiveShop {
-    Mono<Receipt> pay(String order, long fencingToken);
+    Mono<Receipt> save(String order, long fencingToken);
   }
 
   interface Report {
@@ -37,13 +37,13 @@ final class PageCode {
 
   static CompletionStage<Receipt> async(LockClient locks, AsyncShop shop, String order) {
     CompletionStage<Receipt> receipt =
-        locks.lock("order:42").withLeaseAsync(lease -> shop.pay(order, lease.fencingToken()));
+        locks.lock("order:42").withLeaseAsync(lease -> shop.save(order, lease.fencingToken()));
     return receipt;
   }
 
   static Flux<Object> reactive(LockClient locks, ReactiveShop shop, Report report, String order) {
     Mono<Receipt> receipt =
-        ReactiveLease.mono(locks.lock("order:42"), lease -> shop.pay(order, lease.fencingToken()));
+        ReactiveLease.mono(locks.lock("order:42"), lease -> shop.save(order, lease.fencingToken()));
     Flux<Row> rows = ReactiveLease.flux(locks.lock("report"), lease -> report.rows());
     return Flux.<Object>from(receipt).concatWith(rows);
   }

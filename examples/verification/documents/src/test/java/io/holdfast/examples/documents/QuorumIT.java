@@ -57,6 +57,8 @@ class QuorumIT {
         LOSS_UNNOTICED | none                     | 2    | 2
         THROWS         | IllegalStateException    | 1    | 0
         REPEATED       | none                     | 2    | 2
+        STOP           | none                     | 1    | 1
+        CRASH          | none                     | 2    | 1
         """);
   }
 

@@ -89,6 +89,8 @@ class RedissonRolloutIT {
         LOSS_UNNOTICED | IllegalMonitorStateException | 2    | 2
         THROWS         | IllegalStateException        | 1    | 0
         REPEATED       | none                         | 2    | 2
+        STOP           | none                         | 1    | 1
+        CRASH          | none                         | 2    | 1
         """);
   }
 
@@ -119,6 +121,8 @@ class RedissonRolloutIT {
         BUSY           | none      | 1    | 1
         LOSS_UNNOTICED | none      | 2    | 2
         REPEATED       | none      | 1    | 1
+        STOP           | none      | 1    | 1
+        CRASH          | none      | 2    | 2
         """);
   }
 }

@@ -14,7 +14,9 @@ import io.holdfast.examples.documents.ShedLockCode.NewCalls;
 import io.holdfast.examples.documents.TwoInstancesFixture.Work;
 import io.holdfast.lock.DistributedLatch;
 import io.holdfast.lock.LeaderElection.Candidacy;
+import io.holdfast.lock.Lease;
 import io.holdfast.lock.LockClient;
+import io.holdfast.lock.LockOptions;
 import io.holdfast.lock.LockUnavailableException;
 import io.holdfast.lock.spring.DistributedLock;
 import io.holdfast.lock.spring.OnFailure;
@@ -27,6 +29,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -90,6 +93,11 @@ class ReferenceIT {
   static class Annotated {
     @Autowired Work work;
 
+    @DistributedLock(name = "pair", key = "#{#from}:#{#to}")
+    public void transfer(String from, String to) {
+      work.run();
+    }
+
     @DistributedLock("account")
     public CompletableFuture<Void> onAnotherThread() {
       return CompletableFuture.runAsync(work, task -> new Thread(task, "worker").start());
@@ -130,6 +138,8 @@ class ReferenceIT {
         LOSS_UNNOTICED | none                     | 2    | 2
         THROWS         | IllegalStateException    | 1    | 1
         REPEATED       | none                     | 2    | 2
+        STOP_BY_HOOK   | none                     | 1    | 1
+        CRASH          | none                     | 2    | 2
         """);
   }
 
@@ -142,6 +152,8 @@ class ReferenceIT {
         event          | exception                | runs | commits
         LOSS_NOTICED   | LeaseLostException       | 3    | 3
         LOSS_UNNOTICED | none                     | 4    | 4
+        STOP_BY_HOOK   | none                     | 2    | 2
+        CRASH          | none                     | 3    | 3
         """);
   }
 
@@ -157,6 +169,8 @@ class ReferenceIT {
         LOSS_UNNOTICED | LeaseLostException       | 2    | 2
         THROWS         | IllegalStateException    | 1    | 1
         REPEATED       | none                     | 2    | 2
+        STOP_BY_HOOK   | none                     | 1    | 1
+        CRASH          | none                     | 2    | 2
         """);
   }
 
@@ -170,6 +184,8 @@ class ReferenceIT {
         REDIS_DOWN     | LockUnavailableException | 0    | 0
         LOSS_UNNOTICED | none                     | 2    | 2
         REPEATED       | none                     | 1    | 1
+        STOP_BY_HOOK   | none                     | 1    | 1
+        CRASH          | none                     | 2    | 2
         """);
   }
 
@@ -195,6 +211,8 @@ class ReferenceIT {
         LOSS_NOTICED   | none                     | 2    | 2
         LOSS_UNNOTICED | none                     | 2    | 2
         REPEATED       | none                     | 1    | 1
+        STOP_BY_HOOK   | none                     | 1    | 1
+        CRASH          | none                     | 2    | 2
         """);
   }
 
@@ -220,6 +238,8 @@ class ReferenceIT {
         LOSS_UNNOTICED | none                     | 2    | 2
         THROWS         | IllegalStateException    | 1    | 1
         REPEATED       | none                     | 2    | 2
+        STOP_BY_HOOK   | none                     | 2    | 2
+        CRASH          | none                     | 2    | 2
         """);
   }
 
@@ -234,6 +254,8 @@ class ReferenceIT {
         LOSS_UNNOTICED | none                     | 2    | 2
         THROWS         | IllegalStateException    | 1    | 1
         REPEATED       | none                     | 2    | 2
+        STOP_BY_HOOK   | none                     | 2    | 2
+        CRASH          | none                     | 2    | 2
         """);
   }
 
@@ -291,13 +313,13 @@ class ReferenceIT {
   }
 
   @Test
-  void withLeaseAsync_reportsALossAfterThePayment() {
+  void withLeaseAsync_reportsALossAfterTheWork() {
     instances.assertOutcomes(
         instance ->
             join(
                 PageCode.async(
                     locks(instance),
-                    (order, token) -> CompletableFuture.completedStage(pay(instance)),
+                    (order, token) -> CompletableFuture.completedStage(save(instance)),
                     "42")),
         """
         event          | exception                | runs | commits
@@ -307,21 +329,15 @@ class ReferenceIT {
         LOSS_UNNOTICED | LeaseLostException       | 2    | 2
         THROWS         | IllegalStateException    | 1    | 1
         REPEATED       | none                     | 2    | 2
+        STOP_BY_HOOK   | none                     | 1    | 1
+        CRASH          | none                     | 2    | 2
         """);
   }
 
   @Test
   void reactiveLease_afterALoss_completesNormally() {
     instances.assertOutcomes(
-        instance ->
-            PageCode.reactive(
-                    locks(instance),
-                    (order, token) ->
-                        Mono.fromCallable(() -> pay(instance))
-                            .subscribeOn(Schedulers.boundedElastic()),
-                    Flux::empty,
-                    "42")
-                .blockLast(),
+        instance -> reactive(instance).blockLast(),
         """
         event          | exception                | runs | commits
         BUSY           | LockTimeoutException     | 1    | 1
@@ -331,6 +347,35 @@ class ReferenceIT {
         THROWS         | IllegalStateException    | 1    | 1
         REPEATED       | none                     | 2    | 2
         """);
+  }
+
+  /** Takes only the first result, because a client that is stopping refuses the second lock. */
+  @Test
+  void reactiveLease_isKeptInAStopAndExpiresAfterACrash() {
+    instances.assertOutcomes(
+        instance -> reactive(instance).blockFirst(),
+        """
+        event        | exception | runs | commits
+        STOP_BY_HOOK | none      | 1    | 1
+        CRASH        | none      | 2    | 2
+        """);
+  }
+
+  @Test
+  void withLeaseAsync_whoseCallerHasTimedOut_releasesTheLateGrant() throws Exception {
+    LockOptions patient = LockOptions.builder().waitTime(PATIENCE).build();
+    var lateGrant = new CompletableFuture<Lease>();
+    Lease other = locks(second()).lock("order:42").acquire();
+    CompletionStage<Boolean> result =
+        locks(first())
+            .lock("order:42", patient)
+            .withLeaseAsync(lease -> CompletableFuture.completedStage(lateGrant.complete(lease)));
+    assertThatThrownBy(() -> result.toCompletableFuture().get(1, TimeUnit.MILLISECONDS))
+        .isInstanceOf(TimeoutException.class);
+
+    other.close();
+
+    assertThat(lateGrant.join().ended()).succeedsWithin(PATIENCE);
   }
 
   @Test
@@ -343,6 +388,8 @@ class ReferenceIT {
         REDIS_DOWN     | LockUnavailableException | 0    | 0
         LOSS_NOTICED   | LeaseLostException       | 2    | 2
         THROWS         | IllegalStateException    | 1    | 1
+        STOP           | none                     | 1    | 1
+        CRASH          | none                     | 2    | 2
         """);
   }
 
@@ -360,7 +407,17 @@ class ReferenceIT {
         LOSS_UNNOTICED | none                     | 2    | 2
         THROWS         | IllegalStateException    | 1    | 0
         REPEATED       | none                     | 2    | 2
+        STOP           | none                     | 1    | 1
+        CRASH          | none                     | 2    | 1
         """);
+  }
+
+  @Test
+  void transfer_withBothAccountsInOneKey_locksNeither() {
+    instances.assertOutcome(
+        instance ->
+            instance.getBean(Annotated.class).transfer(instance == first() ? "a" : "b", "c"),
+        "BUSY | none | 2 | 2");
   }
 
   @Test
@@ -375,6 +432,8 @@ class ReferenceIT {
         LOSS_UNNOTICED | none                     | 2    | 2
         THROWS         | IllegalStateException    | 1    | 1
         REPEATED       | none                     | 2    | 2
+        STOP           | none                     | 1    | 1
+        CRASH          | none                     | 2    | 2
         """);
   }
 
@@ -402,6 +461,8 @@ class ReferenceIT {
         LOSS_NOTICED   | LeaseLostException       | 2    | 2
         LOSS_UNNOTICED | none                     | 2    | 2
         REPEATED       | none                     | 1    | 1
+        STOP           | none                     | 1    | 1
+        CRASH          | none                     | 2    | 2
         """);
   }
 
@@ -430,6 +491,8 @@ class ReferenceIT {
         LOSS_UNNOTICED | LeaseLostException       | 2    | 2
         THROWS         | IllegalStateException    | 1    | 1
         REPEATED       | none                     | 2    | 2
+        STOP_BY_HOOK   | none                     | 1    | 1
+        CRASH          | none                     | 2    | 2
         """);
   }
 
@@ -443,6 +506,15 @@ class ReferenceIT {
         event          | exception                | runs | commits
         LOSS_NOTICED   | none                     | 2    | 2
         """);
+  }
+
+  private static Flux<Object> reactive(ApplicationContext instance) {
+    return PageCode.reactive(
+        locks(instance),
+        (order, token) ->
+            Mono.fromCallable(() -> save(instance)).subscribeOn(Schedulers.boundedElastic()),
+        Flux::empty,
+        "42");
   }
 
   private static void callTheHelper(ApplicationContext instance) {
@@ -463,7 +535,7 @@ class ReferenceIT {
         });
   }
 
-  private static PageCode.Receipt pay(ApplicationContext instance) {
+  private static PageCode.Receipt save(ApplicationContext instance) {
     work(instance).run();
     return new PageCode.Receipt("42");
   }

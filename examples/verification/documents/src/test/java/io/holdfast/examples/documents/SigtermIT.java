@@ -69,6 +69,20 @@ class SigtermIT {
     assertThat(events()).contains(finding);
   }
 
+  @Tag("slow")
+  @ParameterizedTest
+  @EnumSource(names = {"PLAIN", "BOOT"})
+  void crashedLeader_isReplacedOnceItsLeasesHaveExpired(Kind kind) throws Exception {
+    start(kind);
+    awaitEvent("led by " + instances.get(0).pid(), 0);
+
+    instances.remove(0).destroyForcibly().waitFor();
+    redis.advance(Duration.ofHours(2));
+    start(kind);
+
+    awaitEvent("led by " + instances.get(0).pid(), 0);
+  }
+
   private void assertSafe(Kind kind, int sigterms) throws Exception {
     start(kind);
     for (int i = 1; i < sigterms; i++) {

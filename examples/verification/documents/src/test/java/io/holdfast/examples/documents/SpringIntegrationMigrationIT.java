@@ -104,11 +104,42 @@ class SpringIntegrationMigrationIT extends MigrationFixture {
     Lock lock = locks.lock(key).asReentrantLock();
     assertThat(lock.tryLock()).isTrue();
     lock.unlock();
-    AtomicInteger runs = new AtomicInteger();
-    Shop shop = (order, token) -> runs.incrementAndGet();
-    locks.lock(key).withLease(lease -> shop.ship(key));
-    assertThat(runs).hasValue(1);
     assertThat(locks.election("scheduler").leader()).isEmpty();
+  }
+
+  @Test
+  void reentrantView_nestsLikeExecuteLocked() throws Exception {
+    AtomicInteger runs = new AtomicInteger();
+    Runnable work = runs::incrementAndGet;
+
+    registry.executeLocked("nesting", () -> registry.executeLocked("nesting", () -> work.run()));
+    withTheView("nesting", () -> withTheView("nesting", work));
+
+    assertThat(runs).hasValue(2);
+    assertThat(isFree(locks.reentrantLock("nesting"))).isTrue();
+  }
+
+  private static void withTheView(String key, Runnable work) {
+    Lock lock = locks.lock(key).asReentrantLock();
+    lock.lock();
+    try {
+      work.run();
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  @Test
+  void registryWithItsOwnKey_excludesOnlyNamesThatBeginWithThatKey() {
+    String name = "order:42";
+    LockRegistry<?> ours = new SpringIntegrationCode.Configuration().lockRegistry(locks);
+    Shop firstDeployment =
+        (order, token) -> {
+          assertThat(isFree(locks.reentrantLock("orders:" + name))).isFalse();
+          assertThat(isFree(locks.reentrantLock(name))).isTrue();
+        };
+
+    new SpringIntegrationCode(ours, locks, firstDeployment).before();
   }
 
   @Nested

@@ -3,7 +3,7 @@ package io.holdfast.examples.documents;
 import io.holdfast.lock.spring.DistributedLock;
 import org.springframework.transaction.annotation.Transactional;
 
-/** Code from docs/reference/spring.md about a method with several locks. */
+/** Code from docs/spring.md about a method with several locks. */
 class SpringKeysCode {
 
   interface Accounts {

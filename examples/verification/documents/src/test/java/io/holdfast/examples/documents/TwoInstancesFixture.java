@@ -1,6 +1,7 @@
 package io.holdfast.examples.documents;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.awaitility.Awaitility.await;
 
 import io.holdfast.lock.Lease;
@@ -16,19 +17,25 @@ import io.micrometer.core.instrument.Timer;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.awaitility.core.ConditionFactory;
+import org.springframework.beans.factory.DisposableBean;
 import org.springframework.beans.factory.config.YamlPropertiesFactoryBean;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.test.util.TestPropertyValues;
@@ -53,7 +60,8 @@ import org.springframework.transaction.support.TransactionTemplate;
  * Redis and a database. They have the README's settings, but do not wait for a lock by default. The
  * property {@code instance} is {@code first} or {@code second}.
  *
- * <p>The sample must call the bean {@link Work} where it would do its own work.
+ * <p>The sample must call the bean {@link Work} where it would do its own work, or {@link Effect}
+ * for work that no transaction can roll back.
  */
 public final class TwoInstancesFixture implements AutoCloseable {
 
@@ -72,7 +80,19 @@ public final class TwoInstancesFixture implements AutoCloseable {
     /** The work throws an {@code IllegalStateException} once, after its write. */
     THROWS,
     /** The other instance has just completed the same call. */
-    REPEATED
+    REPEATED,
+    /**
+     * The application begins to close during the work, and the other instance makes the same call.
+     */
+    STOP,
+    /** As {@link #STOP}, but with {@link LockClient#shutdown}, as in a program without Spring. */
+    STOP_BY_HOOK,
+    /**
+     * The instance dies after the work's write or effect, and reaches neither Redis nor the
+     * database again. An hour later by Redis's clock, its lease has expired, and the other instance
+     * makes the same call. The outcome has the exception of that call.
+     */
+    CRASH
   }
 
   /** Calls a sample on one instance. */
@@ -95,14 +115,53 @@ public final class TwoInstancesFixture implements AutoCloseable {
       count(jdbc);
       duringWork.getAndSet(() -> {}).run();
       jdbc.sql("INSERT INTO work VALUES (1)").update();
-      if (failsOnce.getAndSet(false)) {
-        throw new IllegalStateException("The work fails");
-      }
+      afterWork.getAndSet(() -> {}).run();
     }
 
     /** Does the work on a connection that Spring does not manage. */
     public void runOn(Connection connection) {
       new Work(JdbcClient.create(new SingleConnectionDataSource(connection, true))).run();
+    }
+  }
+
+  /** A payment, a mail or a message, whose receiver ignores a key that it has seen before. */
+  public final class Effect {
+
+    private Effect() {}
+
+    /** Takes effect, and meets the current event before the receiver's reply arrives. */
+    public void cause(String key) {
+      runs.incrementAndGet();
+      effects.add(key);
+      duringWork.getAndSet(() -> {}).run();
+      afterWork.getAndSet(() -> {}).run();
+    }
+  }
+
+  /** The database sessions of one instance. */
+  private static final class Sessions extends DelegatingDataSource {
+
+    private final List<Connection> connections = new ArrayList<>();
+    private boolean isCutOff;
+
+    Sessions(DataSource database) {
+      super(database);
+    }
+
+    @Override
+    public synchronized Connection getConnection() throws SQLException {
+      if (isCutOff) {
+        throw new SQLException("The instance has crashed");
+      }
+      Connection connection = super.getConnection();
+      connections.add(connection);
+      return connection;
+    }
+
+    /** The database rolls back what is not committed. */
+    synchronized void cutOff() {
+      isCutOff = true;
+      closeAll(connections);
     }
   }
 
@@ -136,11 +195,15 @@ public final class TwoInstancesFixture implements AutoCloseable {
     }
   }
 
+  private static final String CUT_OFF = "cutOffDatabase";
   private static final String ROW = "%-14s | %-26s | %-4s | %s";
   private static final String HEADER = ROW.formatted("event", "exception", "runs", "commits");
 
   /** Spring Kafka and Artemis give up after ten attempts. */
   private static final int MOST_ATTEMPTS = 10;
+
+  /** Longer than the lease time. */
+  private static final Duration AFTER_A_CRASH = Duration.ofMinutes(61);
 
   private final List<InMemoryRedis> masters;
   private final EmbeddedDatabase database =
@@ -149,11 +212,14 @@ public final class TwoInstancesFixture implements AutoCloseable {
           .generateUniqueName(true)
           .build();
   private final JdbcClient jdbc = JdbcClient.create(database);
+  private final AtomicInteger crashes = new AtomicInteger();
   private final AtomicInteger runs = new AtomicInteger();
   private final AtomicReference<Runnable> duringWork = new AtomicReference<>(() -> {});
-  private final AtomicBoolean failsOnce = new AtomicBoolean();
-  private final AnnotationConfigApplicationContext first;
+  private final AtomicReference<Runnable> afterWork = new AtomicReference<>(() -> {});
+  private final Set<String> effects = ConcurrentHashMap.newKeySet();
+  private final Supplier<AnnotationConfigApplicationContext> startFirst;
   private final AnnotationConfigApplicationContext second;
+  private volatile AnnotationConfigApplicationContext first;
 
   public TwoInstancesFixture(Class<?>... beans) {
     this(List.of(), beans);
@@ -164,12 +230,13 @@ public final class TwoInstancesFixture implements AutoCloseable {
   }
 
   /** Several masters form a quorum. */
-  TwoInstancesFixture(int masters, List<String> properties, Class<?>... beans) {
+  public TwoInstancesFixture(int masters, List<String> properties, Class<?>... beans) {
     this.masters = Stream.generate(TwoInstancesFixture::startRedis).limit(masters).toList();
     jdbc.sql("SET DEFAULT_LOCK_TIMEOUT 90000").update();
     jdbc.sql("CREATE TABLE work (done INT)").update();
     String uris = this.masters.stream().map(InMemoryRedis::uri).collect(Collectors.joining(","));
-    first = start("first", uris, properties, beans);
+    startFirst = () -> start("first", uris, properties, beans);
+    first = startFirst.get();
     second = start("second", uris.replace("//", "//untracked:secret@"), properties, beans);
   }
 
@@ -203,11 +270,15 @@ public final class TwoInstancesFixture implements AutoCloseable {
             "instance=" + name,
             "holdfast.lock.lease-time=1h",
             "holdfast.lock.wait-time=0s",
+            "holdfast.lock.shutdown.wait-for-holders=5m",
             "holdfast.lock.mistakes=fail")
         .and(connection(uris))
         .and(properties)
         .applyTo(instance);
-    instance.registerBean(DataSource.class, () -> new DelegatingDataSource(database));
+    var sessions = new Sessions(database);
+    instance.registerBean(DataSource.class, () -> new DelegatingDataSource(sessions));
+    instance.registerBean(CUT_OFF, Runnable.class, () -> sessions::cutOff);
+    instance.registerBean(Effect.class, () -> new Effect());
     instance.registerBean(Work.class, () -> new Work(instance.getBean(JdbcClient.class)));
     instance.register(beans);
     instance.register(Application.class);
@@ -222,6 +293,7 @@ public final class TwoInstancesFixture implements AutoCloseable {
     return new PropertiesPropertySource("README", yaml.getObject());
   }
 
+  /** Returns the first instance, which is a new one after each stop or crash. */
   public ApplicationContext first() {
     return first;
   }
@@ -281,7 +353,14 @@ public final class TwoInstancesFixture implements AutoCloseable {
     assertOutcomes(call, HEADER + "\n" + row);
   }
 
-  /** Empties Redis and all tables. */
+  /** Asserts that the query returns exactly the keys that have taken {@link Effect}. */
+  public void assertEffectsAreRecorded(String query) {
+    assertThat(jdbc.sql(query).query(String.class).list())
+        .as("the effects that the database has recorded")
+        .containsExactlyInAnyOrderElementsOf(effects);
+  }
+
+  /** Empties Redis and all tables, and forgets the effects. */
   public void reset() {
     masters.forEach(InMemoryRedis::reset);
     jdbc.sql("SELECT table_name FROM information_schema.tables WHERE table_schema = 'PUBLIC'")
@@ -289,26 +368,104 @@ public final class TwoInstancesFixture implements AutoCloseable {
         .list()
         .forEach(table -> jdbc.sql("DELETE FROM " + table).update());
     runs.set(0);
-    failsOnce.set(false);
+    effects.clear();
+    afterWork.set(() -> {});
     duringWork.set(() -> {});
   }
 
-  private String play(Event event, Call call) {
+  /** Lets the event happen to the call, and returns the simple name of its exception, or "none". */
+  public String play(Event event, Call call) {
     return switch (event) {
-      case BUSY -> whileBusy(call, this::outlast);
+      case BUSY -> whileBusy(call, same -> outlast(same, first));
       case BUSY_BRIEFLY -> whileBusy(call, this::awaitWaiter);
       case REDIS_DOWN -> whileRedisIsDown(call);
       case LOSS_NOTICED -> overtaken(call, first, second);
       case LOSS_UNNOTICED -> overtaken(call, second, first);
       case THROWS -> {
-        failsOnce.set(true);
+        afterWork.set(
+            () -> {
+              throw new IllegalStateException("The work fails");
+            });
         yield exceptionOf(call, first);
       }
       case REPEATED -> {
         assertThat(exceptionOf(call, second)).isEqualTo("none");
         yield exceptionOf(call, first);
       }
+      case STOP -> whileStopping(call, locks -> {});
+      case STOP_BY_HOOK -> whileStopping(call, locks -> locks.shutdown(Duration.ofMinutes(5)));
+      case CRASH -> afterACrash(call);
     };
+  }
+
+  private String whileStopping(Call call, Consumer<LockClient> hook) {
+    var proceed = new CompletableFuture<Void>();
+    CompletableFuture<String> exception = startUntil(duringWork, call, proceed);
+    CompletableFuture<Void> closed = beginToClose(hook);
+    CompletableFuture<String> other = outlast(call, second);
+    proceed.complete(null);
+    closed.join();
+    first = startFirst.get();
+    other.join();
+    return exception.join();
+  }
+
+  /** A thread cannot be killed, so the instance ends while it can change nothing. */
+  private String afterACrash(Call call) {
+    var proceed = new CompletableFuture<Void>();
+    CompletableFuture<String> crashed = startUntil(afterWork, call, proceed);
+    List<AutoCloseable> outages = masters.stream().map(InMemoryRedis::outage).toList();
+    first.getBean(CUT_OFF, Runnable.class).run();
+    // Runs after the work has ended. The client would otherwise await its releases when it closes.
+    DisposableBean expiry =
+        () -> {
+          masters.forEach(master -> master.advance(AFTER_A_CRASH));
+          crashes.incrementAndGet();
+          closeAll(outages);
+        };
+    first.getDefaultListableBeanFactory().registerDisposableBean("expiry", expiry);
+    CompletableFuture<Void> closed = beginToClose(locks -> {});
+    proceed.completeExceptionally(new IllegalStateException("The instance has crashed"));
+    closed.join();
+    first = startFirst.get();
+    crashed.join(); // A broker delivers the message again.
+    return exceptionOf(call, second);
+  }
+
+  /** Starts the call on the first instance, and returns when its work waits at that point. */
+  private CompletableFuture<String> startUntil(
+      AtomicReference<Runnable> point, Call call, CompletableFuture<Void> proceed) {
+    var isReached = new AtomicBoolean();
+    point.set(
+        () -> {
+          isReached.set(true);
+          proceed.join();
+        });
+    CompletableFuture<String> exception = onNewThread(call, first);
+    patiently().untilTrue(isReached);
+    return exception;
+  }
+
+  /** Returns when the first instance has closed, or waits for its work. */
+  private CompletableFuture<Void> beginToClose(Consumer<LockClient> hook) {
+    var thread = new AtomicReference<Thread>();
+    CompletableFuture<Void> closed =
+        CompletableFuture.runAsync(
+            () -> {
+              hook.accept(first.getBean(LockClient.class));
+              first.close();
+            },
+            task -> thread.set(new Thread(task, "shutdown")));
+    thread.get().start();
+    patiently()
+        .until(() -> closed.isDone() || thread.get().getState() == Thread.State.TIMED_WAITING);
+    return closed;
+  }
+
+  private static void closeAll(List<? extends AutoCloseable> resources) {
+    for (AutoCloseable resource : resources) {
+      assertThatCode(resource::close).doesNotThrowAnyException();
+    }
   }
 
   private String whileBusy(Call call, Function<Call, CompletableFuture<String>> start) {
@@ -319,15 +476,15 @@ public final class TwoInstancesFixture implements AutoCloseable {
   }
 
   /** Starts the call, and returns when it has ended or evidently retries without a limit. */
-  private CompletableFuture<String> outlast(Call call) {
-    long earlier = failedAcquisitions();
-    CompletableFuture<String> exception = onNewThread(call, first);
-    patiently().until(() -> exception.isDone() || failedAcquisitions() > earlier + MOST_ATTEMPTS);
+  private static CompletableFuture<String> outlast(Call call, ApplicationContext instance) {
+    long limit = failedAcquisitions(instance) + MOST_ATTEMPTS;
+    CompletableFuture<String> exception = onNewThread(call, instance);
+    patiently().until(() -> exception.isDone() || failedAcquisitions(instance) > limit);
     return exception;
   }
 
-  private long failedAcquisitions() {
-    return meters(first).find("holdfast.lock.acquire").timers().stream()
+  private static long failedAcquisitions(ApplicationContext instance) {
+    return meters(instance).find("holdfast.lock.acquire").timers().stream()
         .filter(timer -> !"granted".equals(timer.getId().getTag("outcome")))
         .mapToLong(Timer::count)
         .sum();
@@ -347,8 +504,10 @@ public final class TwoInstancesFixture implements AutoCloseable {
 
   private String whileRedisIsDown(Call call) {
     masters.forEach(InMemoryRedis::close);
-    CompletableFuture<String> running = outlast(call);
+    CompletableFuture<String> running = outlast(call, first);
     masters.forEach(InMemoryRedis::restart);
+    // A restart resets the clock, which would make the fencing tokens decrease.
+    masters.forEach(master -> master.advance(AFTER_A_CRASH.multipliedBy(crashes.get())));
     String exception = running.join();
     for (ApplicationContext instance : List.of(first, second)) {
       patiently()

@@ -128,7 +128,8 @@ class BatchIT {
         "BUSY         | FailedJob | 1 | 1",
         "REDIS_DOWN   | FailedJob | 0 | 0",
         "LOSS_NOTICED | FailedJob | 2 | 1",
-        "THROWS       | FailedJob | 1 | 0"
+        "THROWS       | FailedJob | 1 | 0",
+        "STOP         | none      | 1 | 1"
       })
   void failedJob_writesItsItemAtTheRestart(String outcome) throws Exception {
     instances.assertOutcome(instance -> run(instance, writer(instance)::write), outcome);
@@ -137,6 +138,24 @@ class BatchIT {
     run(instances.first(), writer(instances.first())::write, failedRun);
 
     assertThat(instances.commits()).isEqualTo(commits + 1);
+  }
+
+  @Test
+  void crashedJob_writesItsItemAfterItsRecovery() throws Exception {
+    instances.assertOutcome(
+        instance -> run(instance, writer(instance)::write), "CRASH | none | 2 | 1");
+    ApplicationContext instance = instances.first();
+    JobExecution crashed =
+        instance
+            .getBean(JobRepository.class)
+            .findRunningJobExecutions("payments")
+            .iterator()
+            .next();
+
+    instance.getBean(JobOperator.class).recover(crashed);
+    run(instance, writer(instance)::write, crashed.getJobParameters().getString("run"));
+
+    assertThat(instances.commits()).isEqualTo(2);
   }
 
   @Test

@@ -115,9 +115,11 @@ class CacheIT {
         "LOSS_NOTICED   | LeaseLostException       | 2 | 2",
         "LOSS_UNNOTICED | none                     | 2 | 2",
         "THROWS         | IllegalStateException    | 1 | 1",
-        "REPEATED       | none                     | 1 | 1"
+        "REPEATED       | none                     | 1 | 1",
+        "STOP           | none                     | 1 | 1",
+        "CRASH          | none                     | 2 | 2"
       })
-  void miss_isComputedTwiceOnlyAfterALoss(String outcome) {
+  void miss_isComputedTwiceOnlyAfterALossOrACrash(String outcome) {
     instances.assertOutcome(instance -> instance.getBean(Totals.class).total(42), outcome);
   }
 

@@ -112,6 +112,8 @@ class JmsIT {
           LOSS_UNNOTICED | none       | 2    | 2
           THROWS         | none       | 2    | 1
           REPEATED       | none       | 2    | 2
+          STOP           | none       | 1    | 1
+          CRASH          | none       | 3    | 2
           """);
     }
   }

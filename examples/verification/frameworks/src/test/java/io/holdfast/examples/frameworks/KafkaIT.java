@@ -35,6 +35,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.autoconfigure.context.PropertyPlaceholderAutoConfiguration;
@@ -48,6 +50,8 @@ import org.springframework.cloud.stream.function.FunctionConfiguration;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
+import org.springframework.context.annotation.Primary;
+import org.springframework.jdbc.core.simple.JdbcClient;
 import org.springframework.kafka.annotation.KafkaListener;
 import org.springframework.kafka.listener.BatchListenerFailedException;
 import org.springframework.kafka.listener.ConsumerRecordRecoverer;
@@ -76,6 +80,13 @@ class KafkaIT {
       REPEATED       | none      | 2    | 2
       """;
 
+  private static final String INSTANCE_ENDS =
+      """
+      event | exception | runs | commits
+      STOP  | none      | 2    | 2
+      CRASH | none      | 3    | 2
+      """;
+
   private static final String RECORD_IS_DROPPED =
       """
       event          | exception | runs | commits
@@ -102,6 +113,25 @@ class KafkaIT {
     @Bean
     KafkaCode.Ledger ledger(Work work) {
       return records -> work.run();
+    }
+  }
+
+  /** A rebalance during the retries of a batch can deliver that batch again after its commit. */
+  @Primary
+  record LedgerWithIds(JdbcClient jdbc, Work work) implements KafkaCode.Ledger {
+    @Override
+    public void book(List<ConsumerRecord<String, String>> records) {
+      for (ConsumerRecord<String, String> record : records) {
+        String id = record.partition() + "-" + record.offset();
+        if (jdbc.sql("SELECT id FROM booked WHERE id = ?")
+            .param(id)
+            .query()
+            .listOfRows()
+            .isEmpty()) {
+          jdbc.sql("INSERT INTO booked VALUES (?)").param(id).update();
+          work.run();
+        }
+      }
     }
   }
 
@@ -185,6 +215,18 @@ class KafkaIT {
     }
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"STOP | none | 2 | 2", "CRASH | none | 3 | 2"})
+  @Tag("slow")
+  void listener_thatStoresIds_commitsEachRecordOnceIfItsInstanceEnds(String outcome) {
+    try (var instances =
+        start(List.of(), KafkaCode.Payments.class, KafkaCode.Errors.class, LedgerWithIds.class)) {
+      instances.jdbc().sql("CREATE TABLE booked (id VARCHAR(80) PRIMARY KEY)").update();
+
+      instances.assertOutcome(KafkaIT::pay, outcome);
+    }
+  }
+
   @Test
   void listener_withoutTheHandler_dropsTheRecord() {
     try (var instances = start(List.of(), KafkaCode.Payments.class)) {
@@ -249,6 +291,15 @@ class KafkaIT {
   }
 
   @Test
+  @Tag("slow")
+  void cloudStream_whoseInstanceEnds_commitsEachRecordOnce() {
+    String settings = Document.named("docs/frameworks.md").code("properties").get(0);
+    try (var instances = start(settings.lines().toList(), CloudStream.class)) {
+      instances.assertOutcomes(KafkaIT::pay, INSTANCE_ENDS);
+    }
+  }
+
+  @Test
   void cloudStream_withOnlyTheHandlersBean_dropsTheRecord() {
     try (var instances = start(List.of(), CloudStream.class)) {
       instances.assertOutcomes(KafkaIT::pay, RECORD_IS_DROPPED);
@@ -279,6 +330,7 @@ class KafkaIT {
 
   /** Sends one batch to the instance, and waits until its offset is committed. */
   private static void send(ApplicationContext instance, @Nullable String... keys) throws Exception {
+    DeadLetters deadLetters = instance.getBean(DeadLetters.class);
     TopicPartition partition = partitionOf(instance);
     List<Future<RecordMetadata>> sent = new ArrayList<>();
     for (String key : keys) {
@@ -287,7 +339,7 @@ class KafkaIT {
     producer.flush();
     long offset = sent.get(keys.length - 1).get().offset();
     patiently().until(() -> committedOffset(partition) > offset);
-    if (instance.getBean(DeadLetters.class).offsets.contains(offset)) {
+    if (deadLetters.offsets.contains(offset)) {
       throw new DeadLetter();
     }
   }

@@ -95,7 +95,9 @@ class ModulithIT {
     "LOSS_NOTICED   | Incomplete | 2 | 1, 2",
     "LOSS_UNNOTICED | none       | 2 | 2, 2",
     "THROWS         | Incomplete | 1 | 0, 1",
-    "REPEATED       | none       | 2 | 2, 2"
+    "REPEATED       | none       | 2 | 2, 2",
+    "STOP           | none       | 1 | 1, 2",
+    "CRASH          | none       | 2 | 1, 2"
   })
   void eachEvent_afterAResubmission_isCommittedOnce(String outcome, int events) {
     instances.assertOutcome(ModulithIT::publish, outcome);

@@ -7,6 +7,9 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
@@ -22,6 +25,7 @@ import org.springframework.amqp.core.Queue;
 import org.springframework.amqp.core.QueueBuilder;
 import org.springframework.amqp.rabbit.annotation.RabbitHandler;
 import org.springframework.amqp.rabbit.annotation.RabbitListener;
+import org.springframework.amqp.rabbit.connection.CachingConnectionFactory;
 import org.springframework.amqp.rabbit.core.RabbitTemplate;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.beans.factory.annotation.Value;
@@ -43,7 +47,11 @@ class RabbitMqIT {
   private static final String NO_REQUEUE = LISTENER + "default-requeue-rejected=false";
   private static final String RETRIES = LISTENER + "retry.enabled=true";
 
+  /** By queue, because a queue outlives its instance. */
+  private static final Map<String, Semaphore> MARKERS = new ConcurrentHashMap<>();
+
   private static RealRabbitMq broker;
+  private static CachingConnectionFactory connections;
 
   @RabbitListener(queues = "#{payments.name}")
   static class Listener {
@@ -68,8 +76,9 @@ class RabbitMqIT {
   @Import(Listener.class)
   static class Application {
     @Bean
-    Queue payments(@Value("${dead-letters}") boolean hasDeadLetters) {
-      QueueBuilder queue = QueueBuilder.durable();
+    Queue payments(
+        @Value("${queue}") String name, @Value("${dead-letters}") boolean hasDeadLetters) {
+      QueueBuilder queue = QueueBuilder.durable(name);
       return hasDeadLetters
           ? queue.deadLetterExchange("").deadLetterRoutingKey(DEAD_LETTERS).build()
           : queue.build();
@@ -81,8 +90,8 @@ class RabbitMqIT {
     }
 
     @Bean
-    Semaphore markers() {
-      return new Semaphore(0);
+    Semaphore markers(@Value("${queue}") String queue) {
+      return MARKERS.computeIfAbsent(queue, unused -> new Semaphore(0));
     }
   }
 
@@ -90,10 +99,12 @@ class RabbitMqIT {
   static void startBroker(@TempDir Path folder) throws IOException {
     broker = new RealRabbitMq(folder);
     broker.start();
+    connections = new CachingConnectionFactory("127.0.0.1", broker.port());
   }
 
   @AfterAll
   static void stopBroker() {
+    connections.destroy();
     broker.close();
   }
 
@@ -110,6 +121,8 @@ class RabbitMqIT {
           LOSS_UNNOTICED | none      | 2    | 2
           THROWS         | none      | 2    | 1
           REPEATED       | none      | 2    | 2
+          STOP           | none      | 2    | 2
+          CRASH          | none      | 3    | 2
           """);
     }
   }
@@ -153,6 +166,7 @@ class RabbitMqIT {
     List<String> properties = new ArrayList<>(List.of(settings));
     properties.addAll(
         List.of(
+            "queue=${instance}-" + UUID.randomUUID(),
             "spring.rabbitmq.host=127.0.0.1",
             "spring.rabbitmq.port=" + broker.port(),
             LISTENER + "prefetch=1",
@@ -162,14 +176,15 @@ class RabbitMqIT {
 
   private static void pay(ApplicationContext instance) throws InterruptedException, DeadLetter {
     String queue = instance.getBean("payments", Queue.class).getName();
-    RabbitTemplate rabbit = instance.getBean(RabbitTemplate.class);
+    RabbitTemplate rabbit = new RabbitTemplate(connections);
+    Semaphore markers = instance.getBean(Semaphore.class);
     rabbit.invoke(
         oneChannel -> {
           oneChannel.convertAndSend(queue, "42");
           oneChannel.convertAndSend(queue, new byte[1]);
           return queue;
         });
-    instance.getBean(Semaphore.class).acquire();
+    markers.acquire();
     if (rabbit.receive(DEAD_LETTERS) != null) {
       throw new DeadLetter();
     }

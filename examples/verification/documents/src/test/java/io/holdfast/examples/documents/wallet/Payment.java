@@ -1,0 +1,3 @@
+package io.holdfast.examples.documents.wallet;
+
+record Payment(String id, long account, long amount) {}

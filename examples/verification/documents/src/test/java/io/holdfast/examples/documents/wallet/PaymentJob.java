@@ -1,0 +1,29 @@
+package io.holdfast.examples.documents.wallet;
+
+import io.holdfast.lock.spring.DistributedJob;
+import org.slf4j.LoggerFactory;
+import org.springframework.beans.factory.annotation.Autowired;
+import org.springframework.jdbc.core.simple.JdbcClient;
+import org.springframework.scheduling.annotation.Scheduled;
+import org.springframework.stereotype.Service;
+
+@Service
+class PaymentJob {
+  @Autowired JdbcClient jdbc;
+  @Autowired Wallet wallet;
+  @Autowired Provider provider;
+
+  @Scheduled(fixedDelay = 1000)
+  @DistributedJob(name = "payments", maxHold = "10m")
+  public void sendPending() {
+    for (Payment payment :
+        jdbc.sql("SELECT * FROM payment WHERE state = 'pending'").query(Payment.class).list()) {
+      try {
+        boolean paid = provider.pay(payment.id(), payment.account(), payment.amount());
+        wallet.settle(payment, paid);
+      } catch (RuntimeException e) {
+        LoggerFactory.getLogger(PaymentJob.class).warn("Payment {} stays pending", payment.id(), e);
+      }
+    }
+  }
+}

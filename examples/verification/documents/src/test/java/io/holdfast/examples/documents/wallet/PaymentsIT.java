@@ -1,0 +1,212 @@
+package io.holdfast.examples.documents.wallet;
+
+import static io.holdfast.examples.documents.TwoInstancesFixture.patiently;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.holdfast.examples.documents.Document;
+import io.holdfast.examples.documents.TwoInstancesFixture;
+import io.holdfast.examples.documents.TwoInstancesFixture.Effect;
+import io.holdfast.examples.documents.TwoInstancesFixture.Event;
+import io.holdfast.examples.documents.TwoInstancesFixture.Work;
+import io.holdfast.lock.spring.DistributedLock;
+import io.holdfast.lock.spring.LockAssert;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.beans.factory.annotation.Autowired;
+import org.springframework.context.ApplicationContext;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Import;
+import org.springframework.dao.DataIntegrityViolationException;
+import org.springframework.jdbc.core.simple.JdbcClient;
+import org.springframework.scheduling.annotation.EnableScheduling;
+import org.springframework.scheduling.support.NoOpTaskScheduler;
+import org.springframework.transaction.annotation.Transactional;
+
+/** Takes each step of a payment through each event. The account begins with a balance of 100. */
+@Tag("ci")
+@Timeout(value = 10, unit = TimeUnit.MINUTES) // Applications start, perhaps on a busy machine.
+class PaymentsIT {
+
+  private static final String PAID = "SELECT id FROM payment WHERE state = 'paid'";
+  private static final Payment RENT = new Payment("rent", 42, 30);
+  private static final Payment DECLINED = new Payment("declined", 42, 30);
+
+  private static TwoInstancesFixture instances;
+
+  @EnableScheduling
+  @Import({Wallet.class, PaymentJob.class, Balances.class})
+  static class Application {
+    @Bean
+    Provider provider(Effect effect, Work work) {
+      return (key, account, amount) -> {
+        if (key.equals(DECLINED.id())) {
+          work.run();
+          return false;
+        }
+        effect.cause(key);
+        return true;
+      };
+    }
+  }
+
+  /** Unsafe: pays as the last step of the locked transaction. */
+  static class PayingWallet {
+    @Autowired JdbcClient jdbc;
+    @Autowired Provider provider;
+
+    @Transactional
+    @DistributedLock(name = "account", key = "#{#payment.account}", fenced = true)
+    public void pay(Payment payment) {
+      jdbc.sql("INSERT INTO payment (id, state) VALUES (?, 'paid')").param(payment.id()).update();
+      LockAssert.assertHeld();
+      provider.pay(payment.id(), payment.account(), payment.amount());
+    }
+  }
+
+  @BeforeAll
+  static void start() {
+    instances =
+        new TwoInstancesFixture(Application.class, NoOpTaskScheduler.class, PayingWallet.class);
+    createTables(instances);
+  }
+
+  @AfterAll
+  static void stop() {
+    instances.close();
+  }
+
+  @BeforeEach
+  void reset() {
+    instances.reset();
+    openAccount(instances);
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void request_thatItsCallerRetries_isPaidOnce(Event event) {
+    instances.play(event, instance -> request(instance, RENT));
+    request(instances.second(), RENT);
+
+    assertSettled(70, "paid");
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"BUSY", "LOSS_NOTICED", "LOSS_UNNOTICED", "REPEATED", "STOP", "CRASH"})
+  void twoRequests_forTheWholeBalance_payOnlyOne(Event event) {
+    instances.play(event, instance -> request(instance, wholeBalance(instance)));
+
+    assertSettled(0, "paid");
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void job_recordsWhatTheProviderHasPaid(Event event) {
+    request(instances.first(), RENT);
+
+    instances.play(event, PaymentsIT::sendPending);
+
+    assertSettled(70, "paid");
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void job_refundsADeclinedPaymentOnce(Event event) {
+    request(instances.first(), DECLINED);
+
+    instances.play(event, PaymentsIT::sendPending);
+
+    assertSettled(100, "declined");
+  }
+
+  @Test
+  void job_afterATimeout_continuesWithTheNextPayment() {
+    request(instances.first(), RENT);
+    request(instances.first(), new Payment("tax", 42, 20));
+
+    instances.play(Event.THROWS, PaymentsIT::sendPending);
+
+    assertThat(states(instances)).containsExactlyInAnyOrder("pending", "paid");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"rent, 31", "negative, -1"})
+  void request_withAUsedIdOrANegativeAmount_isRejected(String id, long amount) {
+    request(instances.first(), RENT);
+
+    assertThatThrownBy(() -> request(instances.first(), new Payment(id, 42, amount)))
+        .isInstanceOf(DataIntegrityViolationException.class);
+
+    assertSettled(70, "paid");
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 3})
+  void job_onItsSchedule_pays(int masters) {
+    try (var scheduled =
+        new TwoInstancesFixture(
+            masters, List.of("holdfast.lock.wait-time=1m"), Application.class)) {
+      createTables(scheduled);
+      openAccount(scheduled);
+
+      request(scheduled.first(), RENT);
+
+      patiently().until(() -> states(scheduled).contains("paid"));
+      scheduled.assertEffectsAreRecorded(PAID);
+    }
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"LOSS_NOTICED", "LOSS_UNNOTICED", "THROWS", "CRASH"})
+  void paymentInsideTheTransaction_isForgotten(Event event) {
+    instances.play(
+        event, instance -> instance.getBean(PayingWallet.class).pay(wholeBalance(instance)));
+
+    assertThatThrownBy(() -> instances.assertEffectsAreRecorded(PAID))
+        .isInstanceOf(AssertionError.class);
+  }
+
+  /** Lets the job run once more, and compares the database with the provider. */
+  private static void assertSettled(long balance, String state) {
+    sendPending(instances.second());
+
+    instances.assertEffectsAreRecorded(PAID);
+    assertThat(states(instances)).containsExactly(state);
+    assertThat(instances.second().getBean(Balances.class).read(42)).isEqualTo(balance);
+  }
+
+  private static Payment wholeBalance(ApplicationContext instance) {
+    return new Payment(instance.getEnvironment().getRequiredProperty("instance"), 42, 100);
+  }
+
+  private static void request(ApplicationContext instance, Payment payment) {
+    instance.getBean(Wallet.class).request(payment);
+  }
+
+  private static void sendPending(ApplicationContext instance) {
+    instance.getBean(PaymentJob.class).sendPending();
+  }
+
+  private static List<String> states(TwoInstancesFixture fixture) {
+    return fixture.jdbc().sql("SELECT state FROM payment").query(String.class).list();
+  }
+
+  private static void createTables(TwoInstancesFixture fixture) {
+    fixture.jdbc().sql(Document.named("docs/payments.md").code("sql").get(0)).update();
+    fixture.jdbc().sql("CREATE TABLE account (id BIGINT PRIMARY KEY, balance BIGINT)").update();
+  }
+
+  private static void openAccount(TwoInstancesFixture fixture) {
+    fixture.jdbc().sql("INSERT INTO account VALUES (42, 100)").update();
+  }
+}

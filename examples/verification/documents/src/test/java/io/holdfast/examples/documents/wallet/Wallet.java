@@ -1,0 +1,43 @@
+package io.holdfast.examples.documents.wallet;
+
+import io.holdfast.lock.spring.DistributedLock;
+import org.springframework.beans.factory.annotation.Autowired;
+import org.springframework.jdbc.core.simple.JdbcClient;
+import org.springframework.stereotype.Service;
+import org.springframework.transaction.annotation.Transactional;
+
+@Service
+class Wallet {
+  @Autowired JdbcClient jdbc;
+  @Autowired Balances balances;
+
+  @Transactional
+  @DistributedLock(name = "account", key = "#{#payment.account}", fenced = true)
+  public void request(Payment payment) {
+    String same =
+        "SELECT id FROM payment WHERE id = :id AND account = :account AND amount = :amount";
+    if (!jdbc.sql(same).paramSource(payment).query().listOfRows().isEmpty()) {
+      return; // a repeated request
+    }
+    long balance = balances.read(payment.account());
+    if (balance < payment.amount()) {
+      throw new IllegalArgumentException("Insufficient funds");
+    }
+    jdbc.sql("INSERT INTO payment (id, account, amount) VALUES (:id, :account, :amount)")
+        .paramSource(payment)
+        .update();
+    balances.write(payment.account(), balance - payment.amount());
+  }
+
+  @Transactional
+  @DistributedLock(name = "account", key = "#{#payment.account}", fenced = true)
+  public void settle(Payment payment, boolean paid) {
+    int changed =
+        jdbc.sql("UPDATE payment SET state = ? WHERE id = ? AND state = 'pending'")
+            .params(paid ? "paid" : "declined", payment.id())
+            .update();
+    if (changed == 1 && !paid) {
+      balances.write(payment.account(), balances.read(payment.account()) + payment.amount());
+    }
+  }
+}
