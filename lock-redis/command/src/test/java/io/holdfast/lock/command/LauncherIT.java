@@ -163,6 +163,67 @@ class LauncherIT {
     assertThat(isHeld("group")).isFalse();
   }
 
+  /** Returns the manual's crontab line, for this test's installation and with its own lock. */
+  private static String crontabLine(String lockName) throws IOException {
+    String page = Files.readString(Path.of("../../docs/command.md"));
+    String line = page.lines().filter(each -> each.contains("* * * *")).findFirst().orElseThrow();
+    return "chmod +x report.sh; unset HOLDFAST_REDIS_URI; PATH=/usr/bin:/bin; exec "
+        + line.substring(line.lastIndexOf('*') + 1)
+            .replace("/usr/local/bin/", "./")
+            .replace("redis://HOST:6379", redis.uri())
+            .replace(" report ", " " + lockName + " ");
+  }
+
+  private void assertRunsInTheNextPeriod(String lockName) throws Exception {
+    folder.write("report.sh", "echo done");
+    Command.Result otherHost = run(crontabLine(lockName));
+    assertThat(otherHost.status()).isZero();
+    assertThat(otherHost.output()).isEmpty();
+
+    redis.advance(Duration.ofMinutes(10));
+
+    assertThat(run(crontabLine(lockName)).output()).isEqualTo("done\n");
+  }
+
+  @Test
+  @Tag("slow")
+  void cronJob_thatHangs_failsAndRunsInTheNextPeriod() throws Exception {
+    folder.write("report.sh", ENDLESS);
+
+    assertThat(run(crontabLine("hanging").replace(" 9m ", " 1s ")).status()).isEqualTo(124);
+
+    assertRunsInTheNextPeriod("hanging");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  @Tag("slow")
+  void cronJob_thatGetsSigterm_endsAndRunsInTheNextPeriod(boolean toTheGroup) throws Exception {
+    folder.write("report.sh", ENDLESS);
+    startUntil("pid", crontabLine("stopped-" + toTheGroup));
+    ProcessHandle report = folder.awaitProcess();
+    awaitWitness();
+
+    kill(Signal.TERM, toTheGroup ? -process.pid() : process.pid());
+    await();
+
+    assertThat(ProcessTree.isRunning(report)).isFalse();
+    assertRunsInTheNextPeriod("stopped-" + toTheGroup);
+  }
+
+  @Test
+  @Tag("slow")
+  void cronJob_whoseHostCrashes_runsInTheNextPeriod() throws Exception {
+    folder.write("report.sh", ENDLESS);
+    startUntil("pid", crontabLine("crashed").replace(" run ", " run --ttl 5m "));
+    List<ProcessHandle> programs = process.descendants().toList();
+
+    process.destroyForcibly().waitFor();
+    programs.forEach(ProcessHandle::destroyForcibly);
+
+    assertRunsInTheNextPeriod("crashed");
+  }
+
   /** Without client tracking and before the first renewal, only the release can find the loss. */
   @ParameterizedTest
   @ValueSource(strings = {"", "--min-hold 1h"})
