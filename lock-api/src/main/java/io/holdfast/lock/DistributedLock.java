@@ -111,6 +111,10 @@ public interface DistributedLock {
    * is cancelled or times out, the acquisition is cancelled. A lock that is granted anyway is
    * released.
    *
+   * <p>A timeout of {@code get} or of a dependent stage cancels nothing. If no action closes the
+   * lease that arrives later, that lease is renewed until it is garbage-collected. Prefer {@link
+   * #withLeaseAsync}, which releases it.
+   *
    * <p>The client adds callback threads when all are busy. A slow action does not delay {@link
    * Lease#onLost} or {@link Lease#ended()}.
    */

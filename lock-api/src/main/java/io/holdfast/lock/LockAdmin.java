@@ -11,6 +11,10 @@ import org.jspecify.annotations.Nullable;
  * one request timeout at most. All methods that use the server fail with {@link
  * LockUnavailableException} if the server is slow or unreachable, or if the backend does not
  * support the operation.
+ *
+ * <p>After a forced release, a fenced holder can still commit until the next holder uses the
+ * database. To reject its writes at once, pass the token that {@code forceRelease} returns to
+ * {@code FencingGuard.check}.
  */
 public interface LockAdmin {
 

@@ -93,8 +93,9 @@ public interface LockClient extends AutoCloseable {
    * Returns a lock that holds several mutexes together. The lease is lost as soon as any of the
    * mutexes is lost, but the other mutexes stay held until the lease is closed.
    *
-   * <p>The mutexes are acquired one after another in the order of their names, so that two clients
-   * cannot deadlock. The wait time applies to the whole acquisition. If a mutex cannot be acquired,
+   * <p>The mutexes are acquired one after another in the order of their names, so that two
+   * multi-locks cannot deadlock. A multi-lock can deadlock with code that nests its mutexes in
+   * another order. The wait time applies to the whole acquisition. If a mutex cannot be acquired,
    * the other mutexes are released in the background. Each mutex has its own {@linkplain
    * Lease#fencingToken(String) fencing token}; {@link Lease#fencingToken()} returns the greatest
    * token. In a cluster the mutexes may be in different slots.

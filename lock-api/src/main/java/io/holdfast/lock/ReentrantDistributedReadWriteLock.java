@@ -7,7 +7,8 @@ import java.util.concurrent.locks.ReadWriteLock;
  * DistributedReadWriteLock}. Created by {@link DistributedReadWriteLock#asReadWriteLock()}.
  *
  * <p>The writer may also lock the read lock, and keeps the read lock after unlocking the write
- * lock. A reader cannot get the write lock. Thread-safe.
+ * lock. Until then, both share one lease, so other threads see only the write lock. A reader cannot
+ * get the write lock. Thread-safe.
  */
 public interface ReentrantDistributedReadWriteLock extends ReadWriteLock {
 

@@ -8,6 +8,9 @@ import io.micrometer.observation.ObservationConvention;
  * The name and tags of an acquisition's observation. To change the name or tags, extend this class,
  * implement {@link io.micrometer.observation.GlobalObservationConvention}, and add an instance to
  * the observation registry. Spring Boot registers each bean of that type automatically.
+ *
+ * <p>The observation's timer duplicates {@code holdfast.lock.acquire}. To remove it in Spring Boot,
+ * set {@code management.metrics.enable.holdfast.lock.acquisition=false}.
  */
 public class AcquisitionConvention implements ObservationConvention<AcquisitionContext> {
 

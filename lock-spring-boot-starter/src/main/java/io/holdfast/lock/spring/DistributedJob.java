@@ -90,6 +90,22 @@ import org.springframework.core.annotation.AliasFor;
  *       "-"}, and make the method a listener for {@code ApplicationReadyEvent}.
  * </ul>
  *
+ * <h2>Tasks that run on every instance</h2>
+ *
+ * <p>Holdfast treats these scheduled calls as direct calls. It logs a warning, except for a lambda
+ * on virtual threads.
+ *
+ * <ul>
+ *   <li>Your code schedules a lambda or method reference. Annotate the method with
+ *       {@code @Scheduled(cron = "-")}. In a {@code SchedulingConfigurer} of another bean, call
+ *       {@code tasks.addCronTask(new ScheduledMethodRunnable(reports, "report"), cron)}. Such a job
+ *       has no metrics.
+ *   <li>The task has your own {@code Trigger}, or a wrapped one. Use {@code cron}, {@code
+ *       fixedRate} or {@code fixedDelay}.
+ *   <li>A wrapper or an advice moves the call to another thread. Remove it, or order it inside the
+ *       lock.
+ * </ul>
+ *
  * <h2>Results</h2>
  *
  * <p>The actuator endpoint and the meters show a run as {@code SUCCEEDED}, or with one of these

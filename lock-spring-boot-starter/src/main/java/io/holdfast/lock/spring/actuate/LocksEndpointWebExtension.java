@@ -35,6 +35,10 @@ import org.springframework.util.MimeType;
  * lock is logged with the name of the operator, and published as an audit event.
  *
  * <p>Optional parameters have two annotations: Spring Boot 3 reads Spring's, and Boot 4 JSpecify's.
+ *
+ * <p>To release a lock that is not a mutex, send {@code DELETE
+ * /actuator/locks?name=...&type=...&owner=...}. With WebFlux and Spring Security, the page's button
+ * needs an exemption from CSRF protection.
  */
 @EndpointWebExtension(endpoint = LocksEndpoint.class)
 // For native images, because the return type of its operation does not name them.

@@ -165,6 +165,24 @@ import org.springframework.util.function.SingletonSupplier;
  *       transaction have loaded are not reported.
  * </ul>
  *
+ * <h2>Tenants</h2>
+ *
+ * <p>{@code initialize-schema=always} covers the targets that an {@code AbstractRoutingDataSource}
+ * has at startup, and only the default database of other routers. Use migrations for the rest.
+ *
+ * <p>The token is stored in the schema of the call's first statement. PostgreSQL's {@code SELECT
+ * set_config('search_path', ?, true)} does not count as that statement, unless the query also
+ * selects something else or has nested parentheses.
+ *
+ * <h2>After a pause or a loss of data</h2>
+ *
+ * <p>If the database has ended the session of a paused holder, the holder's rollback fails, so
+ * Spring may log {@code Application exception overridden by rollback exception}. The database has
+ * already rolled back.
+ *
+ * <p>If Redis loses its data while its clock is behind, the database rejects one valid call, and
+ * Holdfast raises the tokens.
+ *
  * <h2>Caches and replicas</h2>
  *
  * <p>If JPA or MyBatis has a second-level or query cache, the token is claimed in the database of

@@ -5,7 +5,7 @@ import java.util.List;
 /**
  * A mistake at one call site of the application.
  *
- * @param kind the name of the mistake in docs/mistakes.md, such as {@code self-call}
+ * @param kind the name of the mistake in {@code accepted-mistakes}, such as {@code self-call}
  * @param place the method or the declared name of a lock. It has no line, so that an accepted
  *     finding stays accepted when its file is edited, and no key, so that there are few places
  * @param line the line within that method, or zero
