@@ -315,10 +315,13 @@ final class World {
     judgeClosing();
   }
 
+  /** Each client has one try, because a fault can wait for the next request of a link. */
   private void judgeLastRun() {
     int before = judge.granted();
-    workers.get(0).job().call(Integer.MAX_VALUE);
-    timeline.runUntil(timeline.nowNanos() + schedule.patienceNanos());
+    for (int i = 0; i < workers.size() && judge.granted() == before; i++) {
+      workers.get(i).job().call(Integer.MAX_VALUE - i);
+      timeline.runUntil(timeline.nowNanos() + schedule.patienceNanos());
+    }
     if (judge.granted() == before) {
       judge.violate(Violation.Invariant.NO_LOCK_STUCK, "the job did not run after the restarts");
     }
