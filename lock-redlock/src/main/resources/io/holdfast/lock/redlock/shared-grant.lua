@@ -5,15 +5,19 @@ local function entryScore(token)
   return string.format('%.0f', 2 ^ 32 + tonumber(string.sub(redis.sha1hex(token), 1, 7), 16))
 end
 
--- Returns the member that has the bit of a slot, and the value of that bit.
+-- Returns the word that has the bit of a slot, and the value of that bit.
 local function bitOf(slot)
-  return string.format('%d', math.floor(slot / 32)), 2 ^ (slot % 32)
+  return math.floor(slot / 32), 2 ^ (slot % 32)
 end
 
 local function markSlots(key, slots, isHeld)
+  local words = {}
   for slot in string.gmatch(slots, '%d+') do
     local word, bit = bitOf(slot)
-    redis.call('ZINCRBY', key, string.format('%.0f', isHeld and -bit or bit), word)
+    words[word] = (words[word] or 0) + bit
+  end
+  for word, bits in pairs(words) do
+    redis.call('ZINCRBY', key, string.format('%.0f', isHeld and -bits or bits), string.format('%d', word))
   end
 end
 

@@ -30,9 +30,11 @@ local function findVote(key, token)
 end
 
 local function isAnySlotHeld(key, slots)
+  local words = {}
   for slot in string.gmatch(slots, '%d+') do
     local word, bit = bitOf(slot)
-    if math.floor(-(redis.call('ZSCORE', key, word) or 0) / bit) % 2 == 1 then
+    words[word] = words[word] or -(redis.call('ZSCORE', key, string.format('%d', word)) or 0)
+    if math.floor(words[word] / bit) % 2 == 1 then
       return true
     end
   end

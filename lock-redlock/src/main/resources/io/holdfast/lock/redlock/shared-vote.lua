@@ -15,6 +15,7 @@ local key, waiters, counter = KEYS[1], KEYS[2], KEYS[3]
 local holder, slots, lease, wait, minFencingToken, waiter, ticket, writer = unpack(ARGV)
 local permits, token, attempt = string.match(holder, '^(%d+) ([^.]+)%.(%d+)')
 local SLOT_TAKEN = -1
+local PARALLEL_ATTEMPTS = 3 -- After these, a waiter chooses alone, or faster clients could take its slots for ever.
 
 -- @include common/clock.lua: fencingTokenAt, serverTime
 -- @include common/results.lua: GRANTED, REFUSED
@@ -33,7 +34,7 @@ local function grant(fencingToken, held)
   return {GRANTED, tonumber(fencingToken), tonumber(now)}
 end
 
--- Case 1: the lock is free, and nobody waits.
+-- Case 1: the lock is free, and has no waiters.
 if redis.call('EXISTS', key, waiters) == 0 then
   return grant(nextToken(), 0)
 end
@@ -77,7 +78,7 @@ end
 -- Case 4: refused. The first entry is the same on all nodes that have the same holders.
 local result = wait == '0' and REFUSED or -enqueue(waiters, waiter, ticket, now, wait)
 if fits and wait ~= '0' then
-  startTurn(waiters, waiter, now)
+  startTurn(waiters, waiter, now, tonumber(attempt) > PARALLEL_ATTEMPTS)
 end
 local entry = redis.call('ZRANGEBYSCORE', key, '4294967296', '+inf', 'LIMIT', '0', '1')[1] or '@'
 local firstEnd = redis.call('ZRANGEBYSCORE', key, MIN_TIME, '+inf', 'WITHSCORES', 'LIMIT', '0', '1')[2]

@@ -6,7 +6,7 @@
 --   member       score
 --   "<waiter>"   its ticket, which is its place in the queue
 --   "-<waiter>"  when it is dropped unless it repeats its request, in microseconds of the server's clock, negated
---   "!<waiter>"  0. The waiter knows that it is its turn
+--   "!<waiter>"  0 if the waiter knows that it is its turn; -1 if it also blocks later ones while it chooses slots
 --
 -- With each node's own order of arrival, three writers could block each other for ever. So a node only proposes a
 -- ticket behind all others. The client takes the highest proposal, and sends it with its later requests.
@@ -36,31 +36,48 @@ local function enqueue(waiters, waiter, ticket, now, wait)
   return ticket
 end
 
-local function startTurn(waiters, waiter, now)
-  redis.call('ZADD', waiters, '0', '!' .. waiter, string.format('%.0f', -now - TURN_MILLIS * 1000), '-' .. waiter)
+local function startTurn(waiters, waiter, now, choosesAlone)
+  redis.call('ZADD', waiters, choosesAlone and '-1' or '0', '!' .. waiter,
+      string.format('%.0f', -now - TURN_MILLIS * 1000), '-' .. waiter)
+end
+
+-- A client that has missed a turn may be frozen. If it is not, its waiters come back with their tickets.
+local function dropClient(waiters, inbox)
+  for _, waiter in ipairs(redis.call('ZRANGEBYSCORE', waiters, '1', '+inf')) do
+    local itsInbox, token = string.match(waiter, '^%d+ %d+ (%S+) (.+)$')
+    if itsInbox == inbox then
+      dequeue(waiters, waiter)
+      redis.call('PUBLISH', inbox, token)
+    end
+  end
 end
 
 -- Notifies the first waiters as long as they fit, but none from the requester on. Returns the permits that are held or
 -- set aside for those waiters, which is infinite if a waiter does not fit: no later request may overtake that waiter.
 local function serve(waiters, held, now, requester)
-  local served = 0
+  local taken, served = held, 0
   while served < LOOKAHEAD do
     local waiter = redis.call('ZRANGEBYSCORE', waiters, '1', '+inf', 'LIMIT', string.format('%d', served), '1')[1]
     if not waiter or waiter == requester then
       break
     end
     local permits, capacity, inbox, token = string.match(waiter, '^(%d+) (%d+) (%S+) (.+)$')
+    local turn = redis.call('ZSCORE', waiters, '!' .. waiter)
     if redis.call('ZSCORE', waiters, '-' .. waiter) + now >= 0 or not isSubscribed({seesSubscribers = true}, inbox) then
       dequeue(waiters, waiter)
-    elseif held + permits > tonumber(capacity) then
+      if turn then
+        dropClient(waiters, inbox)
+        taken, served = held, 0
+      end
+    elseif taken + permits > tonumber(capacity) or turn and tonumber(turn) < 0 then
       return math.huge
     else
-      if not redis.call('ZSCORE', waiters, '!' .. waiter) then
+      if not turn then
         startTurn(waiters, waiter, now)
         redis.call('PUBLISH', inbox, token)
       end
-      held, served = held + permits, served + 1
+      taken, served = taken + permits, served + 1
     end
   end
-  return held
+  return taken
 end

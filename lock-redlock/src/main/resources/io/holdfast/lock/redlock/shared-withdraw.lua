@@ -10,7 +10,7 @@
 -- @include common/results.lua: GONE, NOT_OWNER, RELEASED
 local ALL_ATTEMPTS = '2147483647'
 
--- Case 1: the only holder releases a single lock, and nobody waits. Holders come last in the sorted set, so the member
+-- Case 1: the only holder releases a single lock without waiters. Holders come last in the sorted set, so the member
 -- before the last one is an entry only if there is no second holder.
 if #KEYS == 2 and ARGV[2] == ALL_ATTEMPTS then
   local token = string.match(redis.call('ZRANGE', KEYS[1], '-2', '-2')[1] or '', '^%[%S+ %d+( [^.]+)')

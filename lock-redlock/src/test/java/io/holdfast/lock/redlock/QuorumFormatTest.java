@@ -55,6 +55,15 @@ class QuorumFormatTest extends SharedLocksFixture {
   }
 
   @Test
+  void waiter_thatChoosesItsSlotsAlone() {
+    vote(attempt(PERMIT, "a", 1, 0));
+    vote(attempt(PERMIT, "b", 4, 0));
+
+    assertThat(members("holdfast:{x}:permits:waiters"))
+        .isEqualTo("-%1$s | -TIME | !%1$s | -1 | %1$s | TIME", "1 2 holdfast:inbox:client1 b");
+  }
+
+  @Test
   void jobRecord() {
     soon(client.backend().synchronizers().orElseThrow().job("x", new JobUpdate("", "a b", LEASE)));
 
