@@ -1,8 +1,8 @@
 package io.holdfast.lock.spring.autoconfigure;
 
 import io.holdfast.lock.LockClient;
-import io.holdfast.server.embedded.InMemoryRedis;
 import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingClass;
@@ -41,11 +41,9 @@ class EmbeddedLockConfiguration {
       return startServer(environment);
     }
 
-    /** Lets a test cause faults. An application's own bean of this type stays the only one. */
-    @Bean(destroyMethod = "")
-    @ConditionalOnMissingBean
-    InMemoryRedis holdfastInMemoryRedis(EmbeddedLockServer server) {
-      return server.redis();
+    @Bean
+    static BeanFactoryPostProcessor holdfastInMemoryRedisRegistrar() {
+      return EmbeddedLockServer::expose;
     }
 
     @Bean

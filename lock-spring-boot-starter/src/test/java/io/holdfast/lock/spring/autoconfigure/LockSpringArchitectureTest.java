@@ -123,12 +123,10 @@ class LockSpringArchitectureTest {
           .because("the other public types are built on the internal packages");
 
   @ArchTest
-  static final ArchRule ONLY_ITS_CONFIGURATION_USES_THE_EMBEDDED_SERVER =
+  static final ArchRule ONLY_ONE_CLASS_USES_THE_EMBEDDED_SERVER =
       noClasses()
           .that()
-          .doNotHaveSimpleName("EmbeddedLockServer")
-          .and()
-          .doNotHaveSimpleName("ServerAvailable")
+          .doNotBelongToAnyOf(EmbeddedLockServer.class)
           .should()
           .dependOnClassesThat()
           .resideInAPackage("io.holdfast.server..")

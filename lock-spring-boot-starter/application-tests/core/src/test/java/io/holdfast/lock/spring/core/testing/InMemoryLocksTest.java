@@ -7,11 +7,15 @@ import io.holdfast.lock.Lease;
 import io.holdfast.lock.LockClient;
 import io.holdfast.lock.spring.DistributedLock;
 import io.holdfast.lock.spring.LockAssert;
+import io.holdfast.lock.spring.autoconfigure.LockAutoConfiguration;
 import io.holdfast.lock.spring.core.LockFixture;
 import io.holdfast.lock.spring.test.AutoConfigureInMemoryLocks;
 import io.holdfast.server.embedded.InMemoryRedis;
+import io.holdfast.server.embedded.Node;
 import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.annotation.Autowired;
+import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.autoconfigure.AutoConfigureAfter;
 import org.springframework.boot.test.context.SpringBootTest;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
@@ -64,6 +68,22 @@ class InMemoryLocksTest {
         .withPropertyValues("holdfast.lock.embedded=true")
         .withBean("own", InMemoryRedis.class, InMemoryRedis::start)
         .run(context -> assertThat(context).getBeanNames(InMemoryRedis.class).containsOnly("own"));
+  }
+
+  @AutoConfigureAfter(LockAutoConfiguration.class)
+  static class LaterServer {
+    @Bean
+    Node own() {
+      return InMemoryRedis.start();
+    }
+  }
+
+  @Test
+  void serverBeanOfALaterAutoConfiguration_staysTheOnlyOne() {
+    LockFixture.bare()
+        .withPropertyValues("holdfast.lock.embedded=true")
+        .withConfiguration(AutoConfigurations.of(LaterServer.class))
+        .run(context -> assertThat(context).getBeanNames(Node.class).containsOnly("own"));
   }
 
   @Test
