@@ -2,6 +2,7 @@ package io.holdfast.lock.contract;
 
 import static java.util.concurrent.TimeUnit.MINUTES;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import io.holdfast.lock.DistributedLock;
@@ -16,11 +17,11 @@ import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
-import org.junit.platform.commons.support.ReflectionSupport;
 
 /**
  * The base of all contracts. It provides a unique lock name, threads, and clients, each of which
@@ -128,13 +129,13 @@ public abstract class ContractKit {
     ownClients.forEach(LockClient::close);
   }
 
-  /** Skips a test if a custom implementation has only the default method, which throws. */
-  static void assumeImplemented(Object target, String method, Class<?> parameter) {
-    assumeFalse(
-        ReflectionSupport.findMethod(target.getClass(), method, parameter)
-            .orElseThrow()
-            .isDefault(),
-        method + " is not implemented");
+  /**
+   * Skips a test if a custom implementation has only the default method. Any other implementation
+   * rejects the null argument.
+   */
+  static <T> void assumeImplemented(Consumer<T> method) {
+    Throwable refusal = catchThrowable(() -> method.accept(null));
+    assumeFalse(refusal instanceof UnsupportedOperationException, () -> refusal.getMessage());
   }
 
   static boolean isParked(Thread thread) {

@@ -12,7 +12,6 @@ import io.holdfast.lock.LockClient;
 import io.holdfast.lock.testkit.ExpectedErrors;
 import io.holdfast.lock.testkit.LeaderWork;
 import io.holdfast.lock.testkit.RealTime;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Future;
@@ -33,7 +32,7 @@ public abstract class LeadContract extends ContractKit {
   }
 
   private Candidacy lead(LeaderElection election, LeaseAction<?> work) {
-    assumeImplemented(election, "lead", LeaseAction.class);
+    assumeImplemented(election::lead);
     Candidacy candidacy = election.lead(work);
     candidates.add(candidacy);
     return candidacy;
@@ -63,7 +62,7 @@ public abstract class LeadContract extends ContractKit {
   @Test
   void shutdown_releasesTheTermOnlyAfterTheWork() throws Exception {
     LockClient client = clientToClose();
-    assumeImplemented(client, "shutdown", Duration.class);
+    assumeImplemented(client::shutdown);
     lead(election(client), slow);
     Lease term = slow.awaitTerm(1);
 

@@ -30,7 +30,7 @@ public abstract class ShutdownContract extends ContractKit {
   @BeforeEach
   void holdOnAnotherThread() throws Exception {
     client = clientToClose();
-    assumeImplemented(client, "shutdown", Duration.class);
+    assumeImplemented(client::shutdown);
     lease = holder.submit(lock(client, name)::acquire).get();
   }
 
