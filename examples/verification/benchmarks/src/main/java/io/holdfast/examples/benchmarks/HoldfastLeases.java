@@ -65,6 +65,7 @@ final class HoldfastLeases implements LeaseHolder {
 
   @Override
   public void close() {
+    leases.forEach(Lease::releaseAsync);
     locks.close();
   }
 }
