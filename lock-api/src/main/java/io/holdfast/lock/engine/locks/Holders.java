@@ -167,12 +167,17 @@ public final class Holders {
    * @param ignored threads whose leases do not count
    */
   public CompletableFuture<Void> released(Collection<Thread> ignored) {
-    Queue<ManagedLease> held = new ArrayDeque<>(awaitedLeases(ignored).toList());
+    List<ManagedLease> held = awaitedLeases(ignored).toList();
     if (!held.isEmpty()) {
       LOG.info(
           "The shutdown waits for the holders of these locks: {}",
           summary(held.stream().map(ManagedLease::lockName).toList()));
     }
+    return ended(held);
+  }
+
+  private CompletableFuture<Void> ended(List<ManagedLease> leases) {
+    Queue<ManagedLease> held = new ArrayDeque<>(leases);
     return repeat(
         HOLDERS_CHECK_INTERVAL,
         () -> {
@@ -249,10 +254,13 @@ public final class Holders {
   private boolean awaitAll(Collection<Thread> ignored, Duration timeout) {
     long deadline = engine.now() + timeout.toNanos();
     try {
-      // Repeated, because a holder may have acquired another lock before it released its first.
-      while (!engine.closed && awaitedLeases(ignored).findAny().isPresent()) {
-        BlockingWait.join(released(ignored), Duration.ofNanos(deadline - engine.now()));
-      }
+      CompletableFuture<Void> ended = released(ignored);
+      List<ManagedLease> later;
+      do { // Repeated, because a holder may have acquired another lock before releasing its first.
+        BlockingWait.join(ended, Duration.ofNanos(deadline - engine.now()));
+        later = awaitedLeases(ignored).toList();
+        ended = ended(later);
+      } while (!later.isEmpty() && !engine.closed);
       return true;
     } catch (TimeoutException e) {
       return false;

@@ -394,9 +394,9 @@ public record LockProperties(
    *   <li>Holdfast waits for the holders, while the beans that they use still work.
    *   <li>The other beans are stopped and destroyed. They can still use locks. By default, Spring
    *       now interrupts jobs that are still running.
-   *   <li>Holdfast waits for the remaining holders for the rest of the time, and then closes the
-   *       client. Leases that are still open are lost with the reason {@code CLIENT_CLOSED}, and a
-   *       warning lists them.
+   *   <li>Holdfast waits for the remaining holders for the rest of the time, also for further locks
+   *       that they acquire, and then closes the client. Leases that are still open are lost with
+   *       the reason {@code CLIENT_CLOSED}, and a warning lists them.
    * </ol>
    *
    * <p>A lease that a bean acquired at startup is awaited only after the beans have been destroyed.
