@@ -33,9 +33,11 @@ public interface LeaderElection {
    *
    * <p>With the Spring Boot starter's client, the candidate campaigns only while the application
    * context is running. With an application's own client, the work can begin before the other beans
-   * have started.
+   * have started. Closing a child context interrupts the work through the candidacy's bean, but
+   * only the context that owns the client waits for it.
    *
-   * @param work receives the lease of the term, and should return soon after an interrupt
+   * @param work receives the lease of the term, and should return soon after an interrupt. The term
+   *     stays held until the work returns, so a loop must also check the interrupt status
    * @throws IllegalStateException if the client is closed
    * @throws UnsupportedOperationException if a custom implementation does not support this method
    */

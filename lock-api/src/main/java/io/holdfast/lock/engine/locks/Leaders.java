@@ -28,14 +28,14 @@ public final class Leaders {
   /**
    * Interrupts the work of all leaders, and keeps the candidates out of their elections.
    *
-   * @param ignored threads whose work is not awaited
+   * @param ignored the threads that stop the application, whose own waits an interrupt would end
    * @return completes when the work has returned
    */
   public CompletableFuture<?> pause(Collection<Thread> ignored) {
     isPaused = true;
-    all.forEach(Leadership::interrupt);
-    return Stages.allOf(
-        all.stream().filter(each -> !ignored.contains(each.thread)).map(each -> each.attempt));
+    List<Leadership> others = all.stream().filter(each -> !ignored.contains(each.thread)).toList();
+    others.forEach(Leadership::interrupt);
+    return Stages.allOf(others.stream().map(each -> each.attempt));
   }
 
   /** Ends a pause, because the application has started again. */
