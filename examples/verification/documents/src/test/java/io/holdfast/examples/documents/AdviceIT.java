@@ -17,12 +17,15 @@ import io.holdfast.server.embedded.InMemoryRedis;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.springframework.boot.LazyInitializationBeanFactoryPostProcessor;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Lazy;
 
 /** Runs the manual's advice about keys, leaders and options, each with the trap that it avoids. */
 @Tag("ci")
@@ -67,12 +70,13 @@ class AdviceIT {
 
   static class Leadership {
     @Bean
+    @Lazy(false)
     Candidacy polling(LockClient locks, Poller poller) {
       return locks
           .election("poller")
           .lead(
               term -> {
-                while (term.isHeld()) {
+                while (term.isHeld() && !Thread.currentThread().isInterrupted()) {
                   poller.awaitAndHandleNext();
                 }
               });
@@ -158,6 +162,41 @@ class AdviceIT {
     leadership()
         .withPropertyValues("holdfast.lock.retain=1s")
         .run(context -> assertThat(context.getBean(Poller.class).started).succeedsWithin(BUSY));
+  }
+
+  @Test
+  void leader_withLazyInitialization_isElected() {
+    leadership()
+        .withBean(LazyInitializationBeanFactoryPostProcessor.class)
+        .run(context -> assertThat(context.getBean(Poller.class).started).succeedsWithin(BUSY));
+  }
+
+  @Test
+  void leader_whosePollIgnoresInterrupts_endsItsTermWhenItResigns() {
+    Poller poller =
+        new Poller() {
+          @Override
+          void awaitAndHandleNext() {
+            started.complete(null);
+            new CompletableFuture<Boolean>()
+                .completeOnTimeout(true, 10, TimeUnit.MILLISECONDS)
+                .join();
+          }
+        };
+
+    application
+        .withBean(Poller.class, () -> poller)
+        .withUserConfiguration(Leadership.class)
+        .run(
+            context -> {
+              poller.started.join();
+              Candidacy leader = context.getBean(Candidacy.class);
+              Lease term = leader.term().orElseThrow();
+
+              leader.resign();
+
+              assertThat(term.ended()).succeedsWithin(BUSY);
+            });
   }
 
   private ApplicationContextRunner leadership() {
