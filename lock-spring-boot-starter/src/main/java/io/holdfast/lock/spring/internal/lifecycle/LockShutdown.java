@@ -109,13 +109,14 @@ public final class LockShutdown implements ApplicationListener<ContextClosedEven
     }
     calls.forEach(ActiveCalls::beginShutdown);
     List<Holders> holders = holders(clients.values());
+    List<Thread> ignored = Holders.stoppingThreads();
+    pauseLeaders(holders, ignored); // First, or the limit would fail the waits of candidates.
     waitLimits = holders.stream().map(each -> each.limitWaits(Thread.currentThread())).toList();
     if (holders.isEmpty()) {
       // The client is that of a parent context, for example, whose own calls go on.
       calls.forEach(ActiveCalls::stopWaiting);
     }
     long since = System.nanoTime();
-    List<Thread> ignored = Holders.stoppingThreads();
     // Half of the time is left for the other holders.
     awaitAll(holders, each -> each.leaders().pause(ignored), limit.dividedBy(2));
     waited = Duration.ofNanos(System.nanoTime() - since);
@@ -187,9 +188,7 @@ public final class LockShutdown implements ApplicationListener<ContextClosedEven
       Collection<LockClient> clients, List<Thread> ignored, Duration time, boolean closesAll) {
     long since = System.nanoTime();
     List<Holders> holders = holders(clients);
-    for (Holders each : holders) {
-      var unused = each.leaders().pause(ignored); // A failed start has had no earlier step.
-    }
+    pauseLeaders(holders, ignored); // A failed start has had no earlier step.
     List<LockClient> ending =
         clients.stream()
             .filter(each -> closesAll || RestartableLockClient.of(each).isPresent())
@@ -197,6 +196,12 @@ public final class LockShutdown implements ApplicationListener<ContextClosedEven
     return awaitAll(holders, each -> each.released(ignored), time)
         && holders(ending).stream()
             .allMatch(each -> each.awaitLast(ignored, time.minusNanos(System.nanoTime() - since)));
+  }
+
+  private static void pauseLeaders(List<Holders> holders, List<Thread> ignored) {
+    for (Holders each : holders) {
+      var unused = each.leaders().pause(ignored);
+    }
   }
 
   private static boolean awaitAll(

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.holdfast.lock.LeaderElection.Candidacy;
 import io.holdfast.lock.Lease;
+import io.holdfast.lock.LockAdmin;
 import io.holdfast.lock.LockClient;
 import io.holdfast.lock.LockType;
 import io.holdfast.lock.spring.core.LockFixture;
@@ -15,9 +16,12 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.SmartLifecycle;
 import org.springframework.context.support.GenericApplicationContext;
 
@@ -142,6 +146,26 @@ class LeadTest extends LockFixture {
               work.finish();
               work.awaitTerm(2);
             });
+  }
+
+  @Test
+  @ExtendWith(OutputCaptureExtension.class)
+  void close_whileAnotherInstanceLeads_logsNoWarning(CapturedOutput output) {
+    try (Candidacy leader = rival().election(name).campaign(term -> {})) {
+      await().until(() -> leader.term().isPresent());
+      leading(application(), () -> {})
+          .run(
+              context -> {
+                LockAdmin admin = context.getBean(LockClient.class).admin();
+                await()
+                    .until(
+                        () ->
+                            admin.localWaiters().stream()
+                                .anyMatch(each -> each.longestWait().toSeconds() > 0));
+              });
+    }
+
+    assertThat(output).doesNotContain("Could not campaign in election '" + name);
   }
 
   @Test
