@@ -3,6 +3,7 @@ package io.holdfast.examples.documents;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.holdfast.lock.LeaderElection;
 import io.holdfast.lock.LeaderElection.Candidacy;
 import io.holdfast.lock.Lease;
 import io.holdfast.lock.LeaseLostException;
@@ -71,7 +72,7 @@ class AdviceIT {
   static class Leadership {
     @Bean
     @Lazy(false)
-    Candidacy polling(LockClient locks, Poller poller) {
+    LeaderElection.Candidacy polling(LockClient locks, Poller poller) {
       return locks
           .election("poller")
           .lead(
