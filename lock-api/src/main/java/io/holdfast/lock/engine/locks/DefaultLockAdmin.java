@@ -128,7 +128,7 @@ final class DefaultLockAdmin implements LockAdmin {
     List<Grant> own = locks.grants(lock.family(), lockName).toList();
     ForcedRelease result = invoke(lockName, request);
     for (Grant grant : own) {
-      // An exclusive grant is lost whoever the owner was.
+      // If another owner had the lock, an exclusive grant of this client was lost before.
       if (result.wasHeld() && (owner == null || grant.kind().isExclusive())) {
         grant.onLost(LossReason.FORCE_RELEASED);
       }
