@@ -223,7 +223,9 @@ final class BlockingCallsRun implements AutoCloseable {
       case FREE_LOCK -> thrown == null;
       case HELD_LOCK -> thrown == null || thrown instanceof LockTimeoutException;
       case NO_REDIS, NO_REPLIES ->
-          call.isUnlimited() ? thrown == null : thrown instanceof LockUnavailableException;
+          call.isUnlimited() || call.method().startsWith("LockClient.shutdown")
+              ? thrown == null
+              : thrown instanceof LockUnavailableException;
     };
   }
 
