@@ -45,7 +45,7 @@ class PaymentsIT {
   private static TwoInstancesFixture instances;
 
   @EnableScheduling
-  @Import({Wallet.class, PaymentJob.class, Balances.class})
+  @Import({Wallet.class, PaymentJob.class, WalletBalances.class})
   static class Application {
     @Bean
     Provider provider(Effect effect, Work work) {
@@ -66,7 +66,7 @@ class PaymentsIT {
     @Autowired Provider provider;
 
     @Transactional
-    @DistributedLock(name = "account", key = "#{#payment.account}", fenced = true)
+    @DistributedLock(name = "wallet", key = "#{#payment.account}", fenced = true)
     public void pay(Payment payment) {
       jdbc.sql("INSERT INTO payment (id, state) VALUES (?, 'paid')").param(payment.id()).update();
       LockAssert.assertHeld();
@@ -182,7 +182,7 @@ class PaymentsIT {
 
     instances.assertEffectsAreRecorded(PAID);
     assertThat(states(instances)).containsExactly(state);
-    assertThat(instances.second().getBean(Balances.class).read(42)).isEqualTo(balance);
+    assertThat(instances.second().getBean(WalletBalances.class).read(42)).isEqualTo(balance);
   }
 
   private static Payment wholeBalance(ApplicationContext instance) {

@@ -9,10 +9,10 @@ import org.springframework.transaction.annotation.Transactional;
 @Service
 class Wallet {
   @Autowired JdbcClient jdbc;
-  @Autowired Balances balances;
+  @Autowired WalletBalances balances;
 
   @Transactional
-  @DistributedLock(name = "account", key = "#{#payment.account}", fenced = true)
+  @DistributedLock(name = "wallet", key = "#{#payment.account}", fenced = true)
   public void request(Payment payment) {
     String same =
         "SELECT id FROM payment WHERE id = :id AND account = :account AND amount = :amount";
@@ -30,7 +30,7 @@ class Wallet {
   }
 
   @Transactional
-  @DistributedLock(name = "account", key = "#{#payment.account}", fenced = true)
+  @DistributedLock(name = "wallet", key = "#{#payment.account}", fenced = true)
   public void settle(Payment payment, boolean paid) {
     int changed =
         jdbc.sql("UPDATE payment SET state = ? WHERE id = ? AND state = 'pending'")

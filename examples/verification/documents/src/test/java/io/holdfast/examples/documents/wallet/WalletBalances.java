@@ -4,7 +4,7 @@ import io.holdfast.examples.documents.TwoInstancesFixture.Work;
 import org.springframework.jdbc.core.simple.JdbcClient;
 
 /** An event happens between a read and the write that depends on it. */
-record Balances(JdbcClient jdbc, Work work) {
+record WalletBalances(JdbcClient jdbc, Work work) {
 
   long read(long id) {
     long balance =
