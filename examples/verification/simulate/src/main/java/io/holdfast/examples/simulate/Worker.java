@@ -339,7 +339,8 @@ final class Worker {
   }
 
   private void downgrade(Attempt attempt, Judge.Grant writer) {
-    if (!writer.lease().isHeld()) {
+    // Like any new lease, the read lease could outlast the time that an ending schedule waits.
+    if (!writer.lease().isHeld() || world.isEnding()) {
       giveBack(attempt, writer);
       return;
     }

@@ -101,4 +101,11 @@ class WorldTest {
 
     assertThat(verdict.violations()).isEmpty();
   }
+
+  @Test
+  void writer_thatIsGrantedAfterTheEnd_startsNoReadLease() {
+    Schedule withTwoLongHolds = Schedule.ofQuorumKinds(964_000_055_181L);
+
+    assertThat(new World(withTwoLongHolds, false).run().violations()).isEmpty();
+  }
 }
