@@ -223,7 +223,7 @@ final class BlockingCallsRun implements AutoCloseable {
       case FREE_LOCK -> thrown == null;
       case HELD_LOCK -> thrown == null || thrown instanceof LockTimeoutException;
       case NO_REDIS, NO_REPLIES ->
-          call.isUnlimited() || call.method().startsWith("LockClient.shutdown")
+          (call.isUnlimited() || call.method().startsWith("LockClient.shutdown"))
               ? thrown == null
               : thrown instanceof LockUnavailableException;
     };
