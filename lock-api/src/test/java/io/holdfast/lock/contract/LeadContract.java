@@ -16,9 +16,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Future;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A term of {@code lead} lasts for as long as its work runs. */
+@Tag("ci")
 public abstract class LeadContract extends ContractKit {
 
   private final LeaderWork slow = new LeaderWork();

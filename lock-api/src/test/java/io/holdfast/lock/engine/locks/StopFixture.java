@@ -20,10 +20,12 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.slf4j.LoggerFactory;
 import org.slf4j.Marker;
 
 /** Two clients with real threads, and the warnings about one lock name. */
+@Tag("ci")
 abstract class StopFixture {
 
   static final Duration HOUR = RealTime.OUTLASTS_WAITS;
