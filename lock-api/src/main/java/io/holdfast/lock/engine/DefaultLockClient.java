@@ -169,7 +169,6 @@ public class DefaultLockClient implements LockClient {
       beginClose();
     }
     awaitClose();
-    close(); // A subclass may have more to close.
   }
 
   @Override

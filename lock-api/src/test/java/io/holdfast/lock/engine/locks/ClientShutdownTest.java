@@ -9,10 +9,15 @@ import io.holdfast.lock.LeaderElection.Candidacy;
 import io.holdfast.lock.Lease;
 import io.holdfast.lock.LeaseState;
 import io.holdfast.lock.LockClient;
+import io.holdfast.lock.LockOptions;
 import io.holdfast.lock.LockUnavailableException;
+import io.holdfast.lock.engine.DefaultLockClient;
 import io.holdfast.lock.engine.EngineFixture;
 import io.holdfast.lock.engine.lease.NamedLocks;
+import io.holdfast.lock.spi.LockEvents;
 import io.holdfast.lock.testkit.LeaderWork;
+import io.holdfast.lock.testkit.MemoryBackend;
+import io.holdfast.lock.testkit.VirtualRuntime;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
@@ -199,5 +204,22 @@ class ClientShutdownTest extends StopFixture {
 
     assertThat(own.state()).isEqualTo(LeaseState.RELEASED);
     assertThat(warnings).noneMatch(each -> each.contains("other threads"));
+  }
+
+  @Test
+  void subclassWhoseCloseShutsDown_closes() {
+    VirtualRuntime runtime = new VirtualRuntime();
+    MemoryBackend backend = new MemoryBackend(new MemoryBackend.Store(runtime));
+    LockClient graceful =
+        new DefaultLockClient(backend, LockOptions.defaults(), runtime, LockEvents.NONE) {
+          @Override
+          public void close() {
+            shutdown(Duration.ZERO);
+          }
+        };
+
+    graceful.close();
+
+    assertThatThrownBy(graceful.lock(name)::acquire).isInstanceOf(LockUnavailableException.class);
   }
 }
