@@ -28,6 +28,10 @@ public final class RedisAddress {
   /** The format of StackExchange.Redis, which the Azure portal shows. */
   private static final Pattern CONNECTION_STRING = Pattern.compile("(?is).*,\\s*\\w+\\s*=.*");
 
+  /** What follows the first scheme in a list of URIs, or in a list of hosts with ports. */
+  private static final Pattern SEVERAL_SERVERS =
+      Pattern.compile("(?is)[^/?#]*((/\\d*)?,\\s*rediss?://.*|:\\d+,\\s*[\\w.-]+:\\d+)");
+
   private static final Pattern MASTER_NAME = Pattern.compile("(?i)#.|[?&;]sentinelMasterId=.");
   private static final Pattern BROKEN_ESCAPE = Pattern.compile("%(?!\\p{XDigit}{2})");
   private static final Pattern PATH_AND_QUERY = Pattern.compile("([^?#]*)(\\?[^#]*)");
@@ -107,6 +111,12 @@ public final class RedisAddress {
   }
 
   private static RedisURI server(String scheme, String rest) {
+    if (SEVERAL_SERVERS.matcher(rest).matches()) {
+      throw refused(
+          "it lists several servers; pass them one by one to RedLocks for a quorum or to cluster()"
+              + " for a cluster, or set holdfast.lock.redlock.nodes or"
+              + " holdfast.lock.redis.cluster-nodes");
+    }
     requireWholePassword(rest);
     int end = endOfAuthority(rest);
     int hostStart = rest.lastIndexOf('@', end) + 1;
