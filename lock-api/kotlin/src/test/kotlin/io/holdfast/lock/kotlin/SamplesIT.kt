@@ -24,14 +24,16 @@ import org.junit.jupiter.params.provider.ValueSource
 class SamplesIT {
 
     private val redis = InMemoryRedis.start()
-    private val locks =
+    private var locks = connect()
+    private val done = mutableListOf<String>()
+
+    private fun connect() =
         RedisLocks.builder()
             .uri(redis.uri())
             .requestTimeout(Duration.ofSeconds(20)) // A busy machine replies late.
             .connectTimeout(Duration.ofMinutes(2))
-            .defaultOptions(LockOptions.builder().waitTime(Duration.ZERO).build())
+            .defaultOptions(LockOptions.builder().leaseTime(Duration.ofHours(1)).waitTime(Duration.ZERO).build())
             .connect()
-    private val done = mutableListOf<String>()
 
     @AfterEach
     fun stop() {
@@ -108,6 +110,23 @@ class SamplesIT {
 
         hook.join()
         assertThat(done).containsExactly("save")
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = ["save", "clean", "rows"])
+    fun crash_duringAStep_blocksThatStepUntilItsLeaseExpires(step: String) {
+        // To Redis, this is a crash: the connections end, and no lock is released.
+        assertThatThrownBy { runSample { if (it == step) locks.shutdown(Duration.ZERO) } }
+            .isInstanceOf(LeaseLostException::class.java)
+        locks = connect()
+
+        runCatching { runSample() }.onFailure { assertThat(it).isInstanceOf(LockTimeoutException::class.java) }
+        assertThat(done).containsOnlyOnce(step)
+
+        redis.advance(Duration.ofHours(2))
+        done.clear()
+        runSample()
+        assertThat(done).containsExactly("save", "clean", "rows")
     }
 
     @Test

@@ -20,6 +20,7 @@ import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
+import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledFuture;
@@ -88,6 +89,13 @@ class JobSamplesIT {
     }
 
     void exportNewOrders(String shop) {
+      work.run();
+    }
+  }
+
+  record WorkingShop(Work work) implements Shop {
+    @Override
+    public void ship(String order, long fencingToken) {
       work.run();
     }
   }
@@ -259,6 +267,17 @@ class JobSamplesIT {
     start(Nightly.class);
 
     instances.assertOutcome(this::lastNight, outcome);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"STOP | none | 1 | 1", "CRASH | none | 1 | 1"})
+  void nightlyJob_inARolloutFromShedLock_runsOnceIfItsInstanceEnds(String outcome) {
+    start(MigratedCodeIT.OldProvider.class, ShedLockCode.During.class, WorkingShop.class);
+    // That sample names no time zone.
+    Instant time = yesterday.atTime(3, 0).atZone(ZoneId.systemDefault()).toInstant();
+
+    instances.assertOutcome(
+        instance -> instance.getBean(ManualScheduler.class).call.accept(time), outcome);
   }
 
   @Test

@@ -3,7 +3,6 @@ package io.holdfast.examples.documents;
 import io.holdfast.examples.documents.GuideCode.Bank;
 import io.holdfast.examples.documents.TwoInstancesFixture.Work;
 import io.holdfast.lock.spring.DistributedLock;
-import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -17,11 +16,6 @@ import org.springframework.transaction.annotation.Transactional;
 @Tag("ci")
 @Timeout(value = 10, unit = TimeUnit.MINUTES) // Applications start, perhaps on a busy machine.
 class QuorumIT {
-
-  /** A quorum notices a loss only when it renews, so only the first instance renews soon. */
-  private static final List<String> LEASE_TIMES =
-      List.of(
-          "lease.first=15s", "lease.second=1h", "holdfast.lock.lease-time=${lease.${instance}}");
 
   private static TwoInstancesFixture instances;
 
@@ -37,7 +31,7 @@ class QuorumIT {
 
   @BeforeAll
   static void start() {
-    instances = new TwoInstancesFixture(3, LEASE_TIMES, Bank.class, FencedBank.class);
+    instances = TwoInstancesFixture.onAQuorum(Bank.class, FencedBank.class);
   }
 
   @AfterAll

@@ -11,6 +11,7 @@ import static org.mockito.Mockito.verify;
 import io.holdfast.examples.documents.AdviceIT.Leadership;
 import io.holdfast.examples.documents.AdviceIT.Poller;
 import io.holdfast.examples.documents.ShedLockCode.NewCalls;
+import io.holdfast.examples.documents.TwoInstancesFixture.Event;
 import io.holdfast.examples.documents.TwoInstancesFixture.Work;
 import io.holdfast.lock.DistributedLatch;
 import io.holdfast.lock.LeaderElection.Candidacy;
@@ -37,6 +38,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.context.ApplicationContext;
 import org.springframework.transaction.support.TransactionTemplate;
@@ -270,6 +273,19 @@ class ReferenceIT {
 
     ready.countDown("orders");
     assertThat(ready.await(PATIENCE)).isTrue();
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"STOP", "STOP_BY_HOOK", "CRASH"})
+  void latch_keepsTheCountOfAPartyThatEnds(Event event) {
+    instances.play(
+        event,
+        instance -> {
+          locks(instance).latch("import", 3).countDown(instance == second() ? "prices" : "orders");
+          work(instance).run();
+        });
+
+    assertThat(locks(first()).latch("import", 3).remaining()).isOne();
   }
 
   @Test

@@ -240,6 +240,17 @@ public final class TwoInstancesFixture implements AutoCloseable {
     second = start("second", uris.replace("//", "//untracked:secret@"), properties, beans);
   }
 
+  /**
+   * Starts instances on three masters. A quorum notices a loss only when it renews, so only the
+   * first instance renews soon.
+   */
+  public static TwoInstancesFixture onAQuorum(Class<?>... beans) {
+    List<String> leaseTimes =
+        List.of(
+            "lease.first=15s", "lease.second=1h", "holdfast.lock.lease-time=${lease.${instance}}");
+    return new TwoInstancesFixture(3, leaseTimes, beans);
+  }
+
   /** Without client tracking, a holder notices a loss only at its next renewal. */
   private static InMemoryRedis startRedis() {
     return InMemoryRedis.builder()

@@ -18,6 +18,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -27,7 +28,6 @@ import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
-import org.springframework.dao.DataIntegrityViolationException;
 import org.springframework.jdbc.core.simple.JdbcClient;
 import org.springframework.scheduling.annotation.EnableScheduling;
 import org.springframework.scheduling.support.NoOpTaskScheduler;
@@ -36,13 +36,14 @@ import org.springframework.transaction.annotation.Transactional;
 /** Takes each step of a payment through each event. The account begins with a balance of 100. */
 @Tag("ci")
 @Timeout(value = 10, unit = TimeUnit.MINUTES) // Applications start, perhaps on a busy machine.
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class PaymentsIT {
 
   private static final String PAID = "SELECT id FROM payment WHERE state = 'paid'";
   private static final Payment RENT = new Payment("rent", 42, 30);
   private static final Payment DECLINED = new Payment("declined", 42, 30);
 
-  private static TwoInstancesFixture instances;
+  private TwoInstancesFixture instances;
 
   @EnableScheduling
   @Import({Wallet.class, PaymentJob.class, WalletBalances.class})
@@ -74,15 +75,18 @@ class PaymentsIT {
     }
   }
 
+  TwoInstancesFixture startInstances(Class<?>... beans) {
+    return new TwoInstancesFixture(beans);
+  }
+
   @BeforeAll
-  static void start() {
-    instances =
-        new TwoInstancesFixture(Application.class, NoOpTaskScheduler.class, PayingWallet.class);
+  void start() {
+    instances = startInstances(Application.class, NoOpTaskScheduler.class, PayingWallet.class);
     createTables(instances);
   }
 
   @AfterAll
-  static void stop() {
+  void stop() {
     instances.close();
   }
 
@@ -140,12 +144,13 @@ class PaymentsIT {
   }
 
   @ParameterizedTest
-  @CsvSource({"rent, 31", "negative, -1"})
-  void request_withAUsedIdOrANegativeAmount_isRejected(String id, long amount) {
+  @CsvSource({"rent, 31, DuplicateKeyException", "negative, -1, DataIntegrityViolationException"})
+  void request_withAUsedIdOrANegativeAmount_isRejected(String id, long amount, String exception) {
     request(instances.first(), RENT);
 
     assertThatThrownBy(() -> request(instances.first(), new Payment(id, 42, amount)))
-        .isInstanceOf(DataIntegrityViolationException.class);
+        .extracting(e -> e.getClass().getSimpleName())
+        .isEqualTo(exception);
 
     assertSettled(70, "paid");
   }
@@ -177,7 +182,7 @@ class PaymentsIT {
   }
 
   /** Lets the job run once more, and compares the database with the provider. */
-  private static void assertSettled(long balance, String state) {
+  private void assertSettled(long balance, String state) {
     sendPending(instances.second());
 
     instances.assertEffectsAreRecorded(PAID);
