@@ -24,13 +24,18 @@ public final class RedisAddress {
   private static final String FORMS =
       "uri must be redis://host, rediss://host or redis-sentinel://host#masterName, with"
           + " [user:password@] before the host and [:port] after it: ";
+  private static final String FORM_OF_OTHER_CLIENTS =
+      "this is the 'host:port,password=...,ssl=True' form of other clients; write"
+          + " rediss://:password@host:port";
+  private static final String SEVERAL_SERVERS =
+      "it lists several servers; pass them one by one to RedLocks for a quorum or to cluster() for"
+          + " a cluster, or set holdfast.lock.redlock.nodes or holdfast.lock.redis.cluster-nodes";
 
   /** The format of StackExchange.Redis, which the Azure portal shows. */
   private static final Pattern CONNECTION_STRING = Pattern.compile("(?is).*,\\s*\\w+\\s*=.*");
 
-  /** What follows the first scheme in a list of URIs, or in a list of hosts with ports. */
-  private static final Pattern SEVERAL_SERVERS =
-      Pattern.compile("(?is)[^/?#]*((/\\d*)?,\\s*rediss?://.*|:\\d+,\\s*[\\w.-]+:\\d+)");
+  /** What follows the first scheme in a list of URIs. */
+  private static final Pattern URI_LIST = Pattern.compile("(?i)[^/?#]*(/\\d*)?,\\s*rediss?://");
 
   private static final Pattern MASTER_NAME = Pattern.compile("(?i)#.|[?&;]sentinelMasterId=.");
   private static final Pattern BROKEN_ESCAPE = Pattern.compile("%(?!\\p{XDigit}{2})");
@@ -64,8 +69,7 @@ public final class RedisAddress {
     if (colon < 0) {
       throw refused(
           CONNECTION_STRING.matcher(uri).matches()
-              ? "this is the 'host:port,password=...,ssl=True' form of other clients; write"
-                  + " rediss://:password@host:port"
+              ? FORM_OF_OTHER_CLIENTS
               : "there is no scheme, such as redis://, at its beginning");
     }
     String scheme = uri.substring(0, colon).toLowerCase(Locale.ROOT);
@@ -111,16 +115,17 @@ public final class RedisAddress {
   }
 
   private static RedisURI server(String scheme, String rest) {
-    if (SEVERAL_SERVERS.matcher(rest).matches()) {
-      throw refused(
-          "it lists several servers; pass them one by one to RedLocks for a quorum or to cluster()"
-              + " for a cluster, or set holdfast.lock.redlock.nodes or"
-              + " holdfast.lock.redis.cluster-nodes");
+    if (URI_LIST.matcher(rest).lookingAt()) {
+      throw refused(SEVERAL_SERVERS);
     }
     requireWholePassword(rest);
     int end = endOfAuthority(rest);
     int hostStart = rest.lastIndexOf('@', end) + 1;
     String address = rest.substring(hostStart, end);
+    if (address.contains(",")) {
+      throw refused(
+          CONNECTION_STRING.matcher(address).matches() ? FORM_OF_OTHER_CLIENTS : SEVERAL_SERVERS);
+    }
     int colon = address.indexOf(':', address.indexOf(']') + 1);
     String host = colon < 0 ? address : address.substring(0, colon);
     String port = colon < 0 ? "" : address.substring(colon + 1);
