@@ -12,7 +12,7 @@ import org.springframework.transaction.annotation.Transactional;
 import org.springframework.web.bind.annotation.ResponseStatus;
 
 /**
- * The stock of each article. An order reads the stock, waits for the payment, and writes the
+ * The stock of each article. An order reads the stock, waits for a price check, and writes the
  * remaining number. Only the lock prevents two orders from selling the same piece, and only fencing
  * rejects a process that was paused for longer than its lease.
  */
@@ -20,12 +20,15 @@ import org.springframework.web.bind.annotation.ResponseStatus;
 class Stock {
 
   private final JdbcClient database;
-  private final Payment payment;
+  private final PriceCheck priceCheck;
   private final String process;
 
-  Stock(JdbcClient database, Payment payment, @Value("${spring.application.name}") String process) {
+  Stock(
+      JdbcClient database,
+      PriceCheck priceCheck,
+      @Value("${spring.application.name}") String process) {
     this.database = database;
-    this.payment = payment;
+    this.priceCheck = priceCheck;
     this.process = process;
   }
 
@@ -44,7 +47,7 @@ class Stock {
     if (left < pieces) {
       return false;
     }
-    payment.take();
+    priceCheck.run();
     write(article, left - pieces);
     database
         .sql("INSERT INTO orders (article, pieces, process, fence) VALUES (?, ?, ?, ?)")
