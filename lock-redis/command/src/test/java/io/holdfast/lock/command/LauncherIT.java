@@ -190,9 +190,29 @@ class LauncherIT {
   void cronJob_thatHangs_failsAndRunsInTheNextPeriod() throws Exception {
     folder.write("report.sh", ENDLESS);
 
-    assertThat(run(crontabLine("hanging").replace(" 9m ", " 1s ")).status()).isEqualTo(124);
+    assertThat(run(crontabLine("hanging").replace(" 9m ", " 1s ")).status()).isEqualTo(137);
 
     assertRunsInTheNextPeriod("hanging");
+  }
+
+  @Test
+  @Tag("slow")
+  void cronJob_whoseChildHangsAndIgnoresSigterm_leavesNoProcess() throws Exception {
+    folder.write("child.sh", "trap '' TERM; " + ENDLESS);
+    folder.write("report.sh", "sh child.sh; echo done");
+    startUntil("pid", crontabLine("stubborn"));
+    ProcessHandle child = folder.awaitProcess();
+    ProcessHandle timeout = child.parent().flatMap(ProcessHandle::parent).orElseThrow();
+
+    try {
+      // The timer of timeout(1) sends this signal.
+      new ProcessBuilder("sh", "-c", "kill -ALRM " + timeout.pid()).start().waitFor();
+      await();
+
+      assertThat(ProcessTree.isRunning(child)).isFalse();
+    } finally {
+      child.destroyForcibly();
+    }
   }
 
   @ParameterizedTest
