@@ -1,6 +1,7 @@
 package io.holdfast.examples.documents.wallet;
 
 import io.holdfast.lock.spring.DistributedJob;
+import io.holdfast.lock.spring.LockAssert;
 import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.jdbc.core.simple.JdbcClient;
@@ -18,9 +19,13 @@ class PaymentJob {
   public void sendPending() {
     for (Payment payment :
         jdbc.sql("SELECT * FROM payment WHERE state = 'pending'").query(Payment.class).list()) {
+      LockAssert.assertHeld(); // throws after a loss
       try {
-        boolean paid = provider.pay(payment.id(), payment.account(), payment.amount());
-        wallet.settle(payment, paid);
+        if (provider.pay(payment.id(), payment.account(), payment.amount())) {
+          wallet.settle(payment, "paid");
+        } else {
+          wallet.refund(payment);
+        }
       } catch (RuntimeException e) {
         LoggerFactory.getLogger(PaymentJob.class).warn("Payment {} stays pending", payment.id(), e);
       }

@@ -9,6 +9,7 @@ import io.holdfast.examples.documents.TwoInstancesFixture;
 import io.holdfast.examples.documents.TwoInstancesFixture.Effect;
 import io.holdfast.examples.documents.TwoInstancesFixture.Event;
 import io.holdfast.examples.documents.TwoInstancesFixture.Work;
+import io.holdfast.lock.LockClient;
 import io.holdfast.lock.spring.DistributedLock;
 import io.holdfast.lock.spring.LockAssert;
 import java.util.List;
@@ -134,6 +135,25 @@ class PaymentsIT {
   }
 
   @Test
+  void job_thatHasLostItsLease_leavesTheOtherPaymentsToTheNextHolder() {
+    request(instances.first(), RENT);
+    request(instances.first(), new Payment("tax", 42, 20));
+    int earlierRuns = instances.runs();
+
+    instances.play(Event.LOSS_NOTICED, PaymentsIT::sendPending);
+
+    assertThat(instances.runs() - earlierRuns).as("calls of the provider").isEqualTo(3);
+  }
+
+  @Test
+  void job_whileTheAccountIsLocked_recordsItsPayment() throws Exception {
+    request(instances.first(), RENT);
+    LockClient locks = instances.first().getBean(LockClient.class);
+
+    locks.lock("wallet:42").withLease(lease -> assertSettled(70, "paid"));
+  }
+
+  @Test
   void job_afterATimeout_continuesWithTheNextPayment() {
     request(instances.first(), RENT);
     request(instances.first(), new Payment("tax", 42, 20));
@@ -153,6 +173,21 @@ class PaymentsIT {
         .isEqualTo(exception);
 
     assertSettled(70, "paid");
+  }
+
+  @Test
+  void job_withLocksOff_throwsAndPaysNothing() {
+    List<String> off = List.of("holdfast.lock.enabled=false");
+    try (var unlocked = new TwoInstancesFixture(off, Application.class, NoOpTaskScheduler.class)) {
+      createTables(unlocked);
+      openAccount(unlocked);
+      request(unlocked.first(), RENT);
+
+      assertThatThrownBy(() -> sendPending(unlocked.first())).hasMessageContaining("holds no");
+
+      assertThat(states(unlocked)).containsExactly("pending");
+      unlocked.assertEffectsAreRecorded(PAID);
+    }
   }
 
   @ParameterizedTest

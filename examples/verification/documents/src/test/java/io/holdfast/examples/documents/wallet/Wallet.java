@@ -31,13 +31,17 @@ class Wallet {
 
   @Transactional
   @DistributedLock(name = "wallet", key = "#{#payment.account}", fenced = true)
-  public void settle(Payment payment, boolean paid) {
-    int changed =
-        jdbc.sql("UPDATE payment SET state = ? WHERE id = ? AND state = 'pending'")
-            .params(paid ? "paid" : "declined", payment.id())
-            .update();
-    if (changed == 1 && !paid) {
+  public void refund(Payment payment) {
+    if (settle(payment, "declined")) {
       balances.write(payment.account(), balances.read(payment.account()) + payment.amount());
     }
+  }
+
+  @Transactional
+  public boolean settle(Payment payment, String state) {
+    return jdbc.sql("UPDATE payment SET state = ? WHERE id = ? AND state = 'pending'")
+            .params(state, payment.id())
+            .update()
+        == 1;
   }
 }
