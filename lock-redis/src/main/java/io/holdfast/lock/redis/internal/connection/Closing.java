@@ -47,8 +47,13 @@ public final class Closing {
    * shut down. An interrupt does not end the wait, and the thread stays interrupted.
    */
   public static void await(Stream<CompletionStage<Void>> connections) {
+    await(connections, TIMEOUT);
+  }
+
+  /** As {@link #await(Stream)}, with another limit. */
+  public static void await(Stream<CompletionStage<Void>> connections, Duration limit) {
     try {
-      BlockingWait.join(Stages.allOf(connections), TIMEOUT);
+      BlockingWait.join(Stages.allOf(connections), limit);
     } catch (CompletionException | TimeoutException e) {
       LOG.debug("A connection was not closed in time", e);
     }

@@ -1,5 +1,6 @@
 package io.holdfast.lock.redis.internal.failover;
 
+import io.holdfast.lock.redis.internal.connection.Closing;
 import io.holdfast.lock.redis.internal.connection.ClusterConnection;
 import io.holdfast.lock.redis.internal.connection.FailureListener;
 import io.holdfast.lock.redis.internal.connection.FailureListener.Reason;
@@ -29,8 +30,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import reactor.core.Disposable;
@@ -73,6 +77,9 @@ public final class TopologyRefresher implements FailureListener {
 
   private static final Duration REFRESH_PAUSE = Duration.ofSeconds(1);
 
+  /** Enough for a refresh whose nodes reply. A silent node must not delay a close for long. */
+  private static final Duration CLOSE_TIMEOUT = Duration.ofMillis(500);
+
   private final RedisClusterClient client;
   private final StatefulRedisClusterConnectionImpl<String, String> connection;
   private final NettyTimeSource time;
@@ -82,7 +89,11 @@ public final class TopologyRefresher implements FailureListener {
   private final Map<String, Long> lostServers = new ConcurrentHashMap<>();
 
   private final AtomicBoolean searching = new AtomicBoolean();
-  private final AtomicBoolean refreshing = new AtomicBoolean();
+
+  /** Null if a refresh may start: none is running, its pause is over, and this object is open. */
+  private final AtomicReference<@Nullable CompletionStage<Void>> lastRefresh =
+      new AtomicReference<>();
+
   private final Disposable changes;
   private volatile Runnable onChanged = () -> {};
   private volatile BiConsumer<SocketAddress, Throwable> onReconnectFailed = (address, cause) -> {};
@@ -117,9 +128,15 @@ public final class TopologyRefresher implements FailureListener {
     this.onChanged = onChanged;
   }
 
-  /** Stops reporting changes. The resources may be the caller's and live on. */
+  /**
+   * Stops reporting changes, and briefly waits for a running refresh. Lettuce would warn about each
+   * connection of that refresh if the client shut down first. The resources may be the caller's and
+   * live on.
+   */
   public void close() {
     changes.dispose();
+    CompletionStage<Void> refresh = lastRefresh.getAndSet(CompletableFuture.completedStage(null));
+    Closing.await(Stream.ofNullable(refresh), CLOSE_TIMEOUT);
   }
 
   @Override
@@ -195,14 +212,18 @@ public final class TopologyRefresher implements FailureListener {
 
   /** Starts Lettuce's own refresh, which also tries the seed addresses. */
   private void refresh() {
-    if (refreshing.compareAndSet(false, true)) {
+    CompletableFuture<Void> refresh = new CompletableFuture<>();
+    if (lastRefresh.compareAndSet(null, refresh)) {
       // Not on the I/O thread, because Lettuce may look up host names first.
       CompletableFuture.completedStage(client)
           .thenComposeAsync(
               RedisClusterClient::refreshPartitionsAsync,
               client.getResources().eventExecutorGroup())
           .whenComplete(
-              (refreshed, failure) -> time.schedule(REFRESH_PAUSE, () -> refreshing.set(false)));
+              (refreshed, failure) -> {
+                refresh.complete(null);
+                time.schedule(REFRESH_PAUSE, () -> lastRefresh.compareAndSet(refresh, null));
+              });
     }
   }
 

@@ -7,19 +7,23 @@ import io.holdfast.lock.LockClient;
 import io.holdfast.lock.redis.HazardPolicy;
 import io.holdfast.lock.redis.RedisLocks;
 import io.holdfast.lock.redis.RedisNodes;
+import io.holdfast.lock.redis.internal.failover.TopologyRefresher;
 import io.holdfast.lock.redis.testing.LogWarnings;
 import io.holdfast.lock.redis.testing.RawRedis;
 import io.holdfast.lock.spi.BackendException;
 import io.holdfast.server.embedded.InMemoryRedis;
 import io.holdfast.server.embedded.InMemorySentinel;
 import io.holdfast.server.testing.FreePort;
+import io.lettuce.core.RedisURI;
 import io.lettuce.core.SslOptions;
+import io.lettuce.core.cluster.RedisClusterClient;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
@@ -83,6 +87,30 @@ class CloseAfterOutageIT {
     void end() throws InterruptedException {
       finished.set(true);
       busy.join();
+    }
+  }
+
+  @Test
+  void close_duringATopologyRefresh_waitsForALimitedTime() {
+    var hasStarted = new AtomicBoolean();
+    try (InMemoryRedis server = startCluster();
+        var client =
+            new RedisClusterClient(null, List.of(RedisURI.create(server.uri()))) {
+              @Override
+              public CompletionStage<Void> refreshPartitionsAsync() {
+                hasStarted.set(true);
+                return new CompletableFuture<>();
+              }
+            };
+        var connection = client.connect()) {
+      var topology = new TopologyRefresher(client, connection);
+      topology.onClusterDown();
+      await().untilTrue(hasStarted);
+      long start = System.nanoTime();
+
+      topology.close();
+
+      assertThat(Duration.ofNanos(System.nanoTime() - start)).isGreaterThan(Duration.ofMillis(400));
     }
   }
 
