@@ -206,7 +206,7 @@ class LauncherIT {
 
     try {
       // The timer of timeout(1) sends this signal.
-      new ProcessBuilder("sh", "-c", "kill -ALRM " + timeout.pid()).start().waitFor();
+      kill(Signal.ALRM, timeout.pid());
       await();
 
       assertThat(ProcessTree.isRunning(child)).isFalse();
