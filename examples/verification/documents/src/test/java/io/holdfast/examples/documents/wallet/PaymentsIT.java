@@ -1,6 +1,5 @@
 package io.holdfast.examples.documents.wallet;
 
-import static io.holdfast.examples.documents.TwoInstancesFixture.patiently;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -24,7 +23,6 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
-import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
@@ -40,8 +38,8 @@ import org.springframework.transaction.annotation.Transactional;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class PaymentsIT {
 
-  private static final String PAID = "SELECT id FROM payment WHERE state = 'paid'";
-  private static final Payment RENT = new Payment("rent", 42, 30);
+  static final String PAID = "SELECT id FROM payment WHERE state = 'paid'";
+  static final Payment RENT = new Payment("rent", 42, 30);
   private static final Payment DECLINED = new Payment("declined", 42, 30);
 
   private TwoInstancesFixture instances;
@@ -175,37 +173,6 @@ class PaymentsIT {
     assertSettled(70, "paid");
   }
 
-  @Test
-  void job_withLocksOff_throwsAndPaysNothing() {
-    List<String> off = List.of("holdfast.lock.enabled=false");
-    try (var unlocked = new TwoInstancesFixture(off, Application.class, NoOpTaskScheduler.class)) {
-      createTables(unlocked);
-      openAccount(unlocked);
-      request(unlocked.first(), RENT);
-
-      assertThatThrownBy(() -> sendPending(unlocked.first())).hasMessageContaining("holds no");
-
-      assertThat(states(unlocked)).containsExactly("pending");
-      unlocked.assertEffectsAreRecorded(PAID);
-    }
-  }
-
-  @ParameterizedTest
-  @ValueSource(ints = {1, 3})
-  void job_onItsSchedule_pays(int masters) {
-    try (var scheduled =
-        new TwoInstancesFixture(
-            masters, List.of("holdfast.lock.wait-time=1m"), Application.class)) {
-      createTables(scheduled);
-      openAccount(scheduled);
-
-      request(scheduled.first(), RENT);
-
-      patiently().until(() -> states(scheduled).contains("paid"));
-      scheduled.assertEffectsAreRecorded(PAID);
-    }
-  }
-
   @ParameterizedTest
   @EnumSource(names = {"LOSS_NOTICED", "LOSS_UNNOTICED", "THROWS", "CRASH"})
   void paymentInsideTheTransaction_isForgotten(Event event) {
@@ -229,24 +196,24 @@ class PaymentsIT {
     return new Payment(instance.getEnvironment().getRequiredProperty("instance"), 42, 100);
   }
 
-  private static void request(ApplicationContext instance, Payment payment) {
+  static void request(ApplicationContext instance, Payment payment) {
     instance.getBean(Wallet.class).request(payment);
   }
 
-  private static void sendPending(ApplicationContext instance) {
+  static void sendPending(ApplicationContext instance) {
     instance.getBean(PaymentJob.class).sendPending();
   }
 
-  private static List<String> states(TwoInstancesFixture fixture) {
+  static List<String> states(TwoInstancesFixture fixture) {
     return fixture.jdbc().sql("SELECT state FROM payment").query(String.class).list();
   }
 
-  private static void createTables(TwoInstancesFixture fixture) {
+  static void createTables(TwoInstancesFixture fixture) {
     fixture.jdbc().sql(Document.named("docs/payments.md").code("sql").get(0)).update();
     fixture.jdbc().sql("CREATE TABLE account (id BIGINT PRIMARY KEY, balance BIGINT)").update();
   }
 
-  private static void openAccount(TwoInstancesFixture fixture) {
+  static void openAccount(TwoInstancesFixture fixture) {
     fixture.jdbc().sql("INSERT INTO account VALUES (42, 100)").update();
   }
 }
