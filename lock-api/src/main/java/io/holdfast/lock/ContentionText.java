@@ -1,5 +1,6 @@
 package io.holdfast.lock;
 
+import io.holdfast.lock.internal.Durations;
 import java.time.Duration;
 
 /** Writes the message of a timeout. Without formatters, because callers that poll create many. */
@@ -12,14 +13,14 @@ final class ContentionText {
     StringBuilder text =
         new StringBuilder("Lock '").append(lockName).append("' is held by ").append(holder);
     if (contention.heldFor() != null) {
-      text.append(" for ").append(rounded(contention.heldFor()));
+      text.append(" for ").append(Durations.rounded(contention.heldFor()));
     }
     if (contention.waiters() > 0) {
       text.append(", ")
           .append(contention.waiters())
           .append(contention.waiters() == 1 ? " is waiting" : " are waiting");
     }
-    text.append(": no lock after ").append(rounded(waitTime));
+    text.append(": no lock after ").append(Durations.rounded(waitTime));
     if (!answer.isEmpty() && contention.holder() == null) {
       text.append(" (").append(answer).append(')');
     }
@@ -35,29 +36,5 @@ final class ContentionText {
               .formatted(holder, lockName, String.join(", ", contention.deadlock())));
     }
     return text.toString();
-  }
-
-  /** Returns a duration with its two largest units, as people say it. */
-  static String rounded(Duration duration) {
-    long millis = duration.toMillis();
-    long seconds = duration.toSeconds();
-    if (seconds == 0) {
-      return millis + " ms";
-    }
-    if (seconds < 10 && millis % 1_000 >= 100) {
-      return seconds + "." + millis % 1_000 / 100 + " s";
-    }
-    if (seconds < 60) {
-      return seconds + " s";
-    }
-    return duration.toHours() == 0
-        ? two(duration.toMinutes(), " min", duration.toSecondsPart(), " s")
-        : duration.toDays() == 0
-            ? two(duration.toHours(), " h", duration.toMinutesPart(), " min")
-            : two(duration.toDays(), " d", duration.toHoursPart(), " h");
-  }
-
-  private static String two(long large, String unit, long small, String smallUnit) {
-    return large + unit + (small == 0 ? "" : " " + small + smallUnit);
   }
 }
