@@ -35,7 +35,13 @@ final class Main {
             out.print(Arguments.USAGE);
             return ExitStatus.SUCCESS;
           }
-          return arguments.replay() ? replay(arguments) : simulate(arguments);
+          try {
+            return arguments.replay() ? replay(arguments) : simulate(arguments);
+          } catch (ScheduleFailedException e) {
+            e.printStackTrace(err);
+            printReplayCommand(e.seed(), arguments);
+            return ExitStatus.FAILURE;
+          }
         });
   }
 
@@ -87,9 +93,13 @@ final class Main {
         "%nThe schedule of seed %d, reduced to %d of its %d faults:%n",
         failing.seed(), least.faults().size(), failing.faults().size());
     new World(least, true).run().trace().lines().forEach(out::println);
+    printReplayCommand(failing.seed(), arguments);
+  }
+
+  private void printReplayCommand(long seed, Arguments arguments) {
     out.printf(
-        "%nTo replay it with all faults: examples/run simulate --replay %d%s%n",
-        failing.seed(), arguments.kind());
+        "%nTo replay it with all faults: examples/run simulate --replay %s%s%n",
+        seed, arguments.kind());
   }
 
   private int replay(Arguments arguments) {
@@ -97,8 +107,15 @@ final class Main {
     out.printf(
         "seed %d: %s, lease time %s%n",
         schedule.seed(), schedule.kind().name().toLowerCase(Locale.ROOT), schedule.leaseTime());
-    Verdict verdict = new World(schedule, true).run();
-    verdict.trace().lines().forEach(out::println);
+    World world = new World(schedule, true);
+    Verdict verdict;
+    try {
+      verdict = world.run();
+    } catch (RuntimeException | Error e) {
+      throw new ScheduleFailedException(schedule.seed(), e);
+    } finally {
+      world.trace().lines().forEach(out::println);
+    }
     out.printf(
         "%d leases granted, %d violations, digest %016x%n",
         verdict.granted(), verdict.violations().size(), verdict.trace().digest());

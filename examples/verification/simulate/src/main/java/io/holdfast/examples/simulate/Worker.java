@@ -186,24 +186,24 @@ final class Worker {
     Attempt attempt = Attempt.start(want, locks, options, (task, nanos) -> later(nanos, task));
     attempt
         .granted()
-        .handle(
-            (lease, failure) -> {
-              waiting--;
-              world.judge().waitsNoLonger(request, lease != null);
-              long late = machine.nanoTime() - limit - lookupNanos(failure);
-              if (late > 0 && pauses == machine.pauses()) {
-                late(late);
-              }
-              if (lease != null) {
-                work(
-                    attempt,
-                    lease,
-                    new Judge.Grant(lease, want, isFixed, machine, name, machine.nanoTime()));
-              } else {
-                refused(failure, options.waitTime());
-              }
-              return lease;
-            });
+        .whenComplete(
+            world.failOnException(
+                (lease, failure) -> {
+                  waiting--;
+                  world.judge().waitsNoLonger(request, lease != null);
+                  long late = machine.nanoTime() - limit - lookupNanos(failure);
+                  if (late > 0 && pauses == machine.pauses()) {
+                    late(late);
+                  }
+                  if (lease != null) {
+                    work(
+                        attempt,
+                        lease,
+                        new Judge.Grant(lease, want, isFixed, machine, name, machine.nanoTime()));
+                  } else {
+                    refused(failure, options.waitTime());
+                  }
+                }));
     return attempt;
   }
 
@@ -222,18 +222,20 @@ final class Worker {
       want.lock(locks, "burst-" + i % names, options)
           .acquireAsync()
           .whenComplete(
-              (lease, failure) -> {
-                if (machine.nanoTime() - limit > 0) {
-                  late(machine.nanoTime() - limit);
-                }
-                if (lease == null) {
-                  waiting--;
-                  world.judge().refused(name, failure);
-                } else {
-                  later(
-                      2 * waitTime.toNanos(), () -> lease.releaseAsync().thenRun(() -> waiting--));
-                }
-              });
+              world.failOnException(
+                  (lease, failure) -> {
+                    if (machine.nanoTime() - limit > 0) {
+                      late(machine.nanoTime() - limit);
+                    }
+                    if (lease == null) {
+                      waiting--;
+                      world.judge().refused(name, failure);
+                    } else {
+                      later(
+                          2 * waitTime.toNanos(),
+                          () -> lease.releaseAsync().thenRun(() -> waiting--));
+                    }
+                  }));
     }
   }
 
@@ -349,17 +351,19 @@ final class Worker {
         .readWriteLock(LOCK)
         .downgradeAsync(writer.lease())
         .whenComplete(
-            (lease, failure) -> {
-              if (lease == null) {
-                giveBack(attempt, writer);
-                return;
-              }
-              holding--;
-              work(
-                  new Attempt.Downgraded(lease),
-                  lease,
-                  new Judge.Grant(lease, Want.READER, false, machine, name, machine.nanoTime()));
-            });
+            world.failOnException(
+                (lease, failure) -> {
+                  if (lease == null) {
+                    giveBack(attempt, writer);
+                    return;
+                  }
+                  holding--;
+                  work(
+                      new Attempt.Downgraded(lease),
+                      lease,
+                      new Judge.Grant(
+                          lease, Want.READER, false, machine, name, machine.nanoTime()));
+                }));
   }
 
   /**
@@ -405,16 +409,17 @@ final class Worker {
     attempt
         .end()
         .whenComplete(
-            (result, failure) -> {
-              if (isLost && failure == null) {
-                world.judge().unreported(name);
-              } else if (!isLost && isOnServer && failure != null) {
-                world.judge().reportedInVain(name, failure);
-              }
-              holding--;
-              world.judge().ending(grant);
-              world.oneIsIdle();
-              later(scaled(0, 30), this::want);
-            });
+            world.failOnException(
+                (result, failure) -> {
+                  if (isLost && failure == null) {
+                    world.judge().unreported(name);
+                  } else if (!isLost && isOnServer && failure != null) {
+                    world.judge().reportedInVain(name, failure);
+                  }
+                  holding--;
+                  world.judge().ending(grant);
+                  world.oneIsIdle();
+                  later(scaled(0, 30), this::want);
+                }));
   }
 }

@@ -11,6 +11,8 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class MainTest {
 
@@ -58,6 +60,22 @@ class MainTest {
         .containsPattern("reduced to \\d+ of its 20 faults")
         .containsPattern("JUDGE +MUTUAL_EXCLUSION")
         .containsPattern("examples/run simulate --replay \\d+")
+        .endsWith("exit status " + ExitStatus.FAILURE);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"--seed", "--replay"})
+  @Tag("ci")
+  void simulate_scriptThatFails_failsAndPrintsSeedAndCause(String option, @TempDir Path work)
+      throws IOException {
+    String script = "lock-redlock/src/main/resources/io/holdfast/lock/redlock/vote.lua";
+    Mutant typo = new Mutant("a typo", script, "unpack(ARGV)", "unpak(ARGV)", "quorum");
+
+    String printed = new Laboratory(work).simulate(typo, "--schedules", "1", option, "7");
+
+    assertThat(printed)
+        .contains("The schedule of seed 7 failed", "unpak", "examples/run simulate --replay 7")
+        .doesNotContain("No guarantee was violated")
         .endsWith("exit status " + ExitStatus.FAILURE);
   }
 

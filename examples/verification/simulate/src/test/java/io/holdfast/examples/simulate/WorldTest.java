@@ -1,11 +1,13 @@
 package io.holdfast.examples.simulate;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -65,6 +67,31 @@ class WorldTest {
     Simulation simulation = new Simulation(1, 100, seed -> Schedule.of(seed, false));
 
     assertThat(simulation.run(3, false).digest()).isEqualTo(simulation.run(1, false).digest());
+  }
+
+  @Test
+  void simulation_whoseScheduleThrows_failsWithTheSeed() {
+    Schedule.Planned unknownMaster = new Schedule.Planned(0, new Fault.MasterStops(99, 1));
+    Simulation simulation =
+        new Simulation(7, 1, seed -> Schedule.of(seed, false).with(List.of(unknownMaster)));
+
+    assertThatThrownBy(() -> simulation.run(2, false))
+        .hasMessageContaining("seed 7")
+        .hasCauseInstanceOf(IndexOutOfBoundsException.class);
+  }
+
+  @Test
+  void world_whoseWorkerThrowsInACallback_fails() {
+    World world = new World(Schedule.of(7, false), false);
+    RuntimeException bug = new IllegalStateException("a bug in a worker");
+    CompletableFuture.completedStage("granted")
+        .whenComplete(
+            world.failOnException(
+                (result, failure) -> {
+                  throw bug;
+                }));
+
+    assertThatThrownBy(world::run).isSameAs(bug);
   }
 
   /** Returns the violations in schedules whose last requests of one client are dropped. */
