@@ -127,6 +127,9 @@ record Schedule(
     if (!beyond && seed % 16 == 10) {
       return reordered(seed, Kind.REORDERED, QUORUM);
     }
+    if (!beyond && seed % 64 == 15) {
+      return rollingRestart(seed, Kind.STORM);
+    }
     SplittableRandom random = new SplittableRandom(seed ^ 0x5DEECE66DL);
     int scale = random.nextInt(4) == 0 ? LONG : 1;
     boolean minority = random.nextInt(8) == 0;
@@ -144,7 +147,8 @@ record Schedule(
     }
     faults.sort(Comparator.comparingLong(Planned::atNanos));
     return new Schedule(seed, kind, scale, slowReplies, List.copyOf(faults))
-        .withClientTrouble(random);
+        .withClientTrouble(random)
+        .withCounterAhead();
   }
 
   /**
@@ -153,6 +157,9 @@ record Schedule(
   static Schedule ofQuorumKinds(long seed) {
     SplittableRandom random = new SplittableRandom(seed ^ 0xD6E8FEB86659FD93L);
     Kind kind = List.of(Kind.READERS, Kind.PERMITS, Kind.JOBS).get((int) (seed % 3));
+    if (kind != Kind.JOBS && seed % 64 == 15) {
+      return rollingRestart(seed, kind);
+    }
     int scale = kind == Kind.JOBS || random.nextInt(8) == 0 ? LONG : 1;
     Schedule calm = new Schedule(seed, kind, scale, false, List.of());
     List<Planned> faults = new ArrayList<>();
@@ -173,7 +180,41 @@ record Schedule(
       faults.add(new Planned(step * RESTART_STEP_NANOS + millis(random, 20, 120), restart));
     }
     faults.sort(Comparator.comparingLong(Planned::atNanos));
-    return calm.with(faults);
+    return calm.with(faults).withCounterAhead();
+  }
+
+  /**
+   * Puts the fencing counters ahead of the clocks in one schedule out of eight, unless a master
+   * loses its data. An emptied master starts again at its clock, so tokens could fall.
+   */
+  private Schedule withCounterAhead() {
+    boolean losesData =
+        faults.stream().anyMatch(planned -> planned.fault() instanceof Fault.MasterRestartsEmpty);
+    if (seed % 8 != 3 || losesData) {
+      return this;
+    }
+    List<Planned> changed = new ArrayList<>(faults);
+    changed.add(0, new Planned(0, new Fault.CounterAhead()));
+    return with(changed);
+  }
+
+  /**
+   * Returns a schedule in which all masters lose a counter that is ahead of their clocks. The first
+   * holders keep their leases throughout, and must pass their tokens on to the emptied masters.
+   */
+  private static Schedule rollingRestart(long seed, Kind kind) {
+    SplittableRandom random = new SplittableRandom(seed ^ 0xC2B2AE3D27D4EB4FL);
+    Fault restarts = new Fault.RollingRestart(random.nextInt(QUORUM));
+    List<Planned> faults =
+        List.of(
+            new Planned(0, new Fault.CounterAhead()),
+            new Planned(millis(random, 1_000, 2_000), restarts));
+    return new Schedule(seed, kind, LONG, false, faults);
+  }
+
+  /** Returns whether all masters are emptied in turn, while the holders keep their leases. */
+  boolean isRollingRestart() {
+    return faults.stream().anyMatch(planned -> planned.fault() instanceof Fault.RollingRestart);
   }
 
   /**
@@ -314,7 +355,9 @@ record Schedule(
       }
       faults.sort(Comparator.comparingLong(Planned::atNanos));
     }
-    return new Schedule(seed, kind, scale, false, List.copyOf(faults)).withClientTrouble(random);
+    return new Schedule(seed, kind, scale, false, List.copyOf(faults))
+        .withClientTrouble(random)
+        .withCounterAhead();
   }
 
   /** Returns the schedule of a seed, for one server without TIME and without messages. */
@@ -370,7 +413,7 @@ record Schedule(
 
   /** Returns whether its fault is a burst of timeouts. */
   boolean isOverload() {
-    return !faults.isEmpty() && faults.get(0).fault() instanceof Fault.TimeoutBurst;
+    return faults.stream().anyMatch(planned -> planned.fault() instanceof Fault.TimeoutBurst);
   }
 
   /**
@@ -442,6 +485,9 @@ record Schedule(
 
   /** Returns how long clients compete for the lock. */
   long lengthNanos() {
+    if (isRollingRestart()) {
+      return (masters() + 1) * RESTART_STEP_NANOS;
+    }
     return kind == Kind.JOBS ? restartSteps() * RESTART_STEP_NANOS : LENGTH_NANOS * scale;
   }
 

@@ -133,7 +133,7 @@ final class Worker {
     if (world.isEnding() || closed) {
       return;
     }
-    boolean isFixed = random.nextInt(4) == 0;
+    boolean isFixed = random.nextInt(4) == 0 && !world.schedule().isRollingRestart();
     Duration leaseTime = world.schedule().leaseTime();
     boolean hasMixedLeaseTimes = world.schedule().kind() == Schedule.Kind.FORGETFUL;
     if (world.schedule().changesLeaseTimes() || (hasMixedLeaseTimes && random.nextBoolean())) {
@@ -324,6 +324,9 @@ final class Worker {
     long hold = random.nextInt(8) == 0 ? scaled(40, 150) : scaled(1, 25);
     if (world.schedule().kind() == Schedule.Kind.FORGETFUL) {
       hold = world.schedule().lengthNanos() / 2; // Until its faults have had their effect.
+    }
+    if (world.schedule().isRollingRestart() && !world.isEnding()) {
+      hold = world.schedule().lengthNanos() - world.timeline().nowNanos();
     }
     lease.onLost(loss -> world.judge().lost(grant, loss));
     write(grant);
