@@ -126,6 +126,31 @@ final class GuideCode {
     }
   }
 
+  record Catalog(Work work) {
+    void export() {
+      work.run();
+    }
+
+    void raisePrices(int percent) {
+      work.run();
+    }
+  }
+
+  static class Prices {
+    @Autowired Catalog catalog;
+
+    @DistributedLock(name = "catalog", kind = LockKind.READ)
+    public void exportCatalog() {
+      catalog.export();
+    }
+
+    @Transactional
+    @DistributedLock(name = "catalog", kind = LockKind.WRITE, fenced = true)
+    public void raisePrices(int percent) {
+      catalog.raisePrices(percent);
+    }
+  }
+
   record Place(String name) {}
 
   record Geocoder(Work work) {

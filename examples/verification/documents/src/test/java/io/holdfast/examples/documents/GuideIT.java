@@ -7,6 +7,7 @@ import io.holdfast.examples.documents.GuideCode.Bank;
 import io.holdfast.examples.documents.GuideCode.Bookings;
 import io.holdfast.examples.documents.GuideCode.InCode;
 import io.holdfast.examples.documents.GuideCode.Places;
+import io.holdfast.examples.documents.GuideCode.Prices;
 import io.holdfast.examples.documents.GuideCode.Reminders;
 import io.holdfast.lock.DistributedSemaphore;
 import io.holdfast.lock.Lease;
@@ -63,6 +64,8 @@ class GuideIT {
             InCode.class,
             Bookings.class,
             Reminders.class,
+            GuideCode.Catalog.class,
+            Prices.class,
             GuideCode.Geocoder.class,
             Places.class);
   }
@@ -238,6 +241,40 @@ class GuideIT {
     }
 
     assertThat(instances.runs()).isEqualTo(3);
+  }
+
+  @Test
+  void readers_runSideBySide() {
+    instances.assertOutcomes(
+        instance -> instance.getBean(Prices.class).exportCatalog(),
+        """
+        event | exception | runs | commits
+        BUSY  | none      | 2    | 2
+        """);
+  }
+
+  @Test
+  void writer_runsAloneAndIsFenced() {
+    instances.assertOutcomes(
+        instance -> instance.getBean(Prices.class).raisePrices(5),
+        """
+        event          | exception                  | runs | commits
+        BUSY           | LockTimeoutException       | 1    | 1
+        LOSS_UNNOTICED | StaleFencingTokenException | 2    | 1
+        """);
+  }
+
+  @Test
+  void writer_whileAReaderRuns_doesNotGetTheLock() {
+    Prices other = instances.second().getBean(Prices.class);
+    instances.duringNextWork(
+        () ->
+            assertThatThrownBy(() -> other.raisePrices(5))
+                .isInstanceOf(LockTimeoutException.class));
+
+    instances.first().getBean(Prices.class).exportCatalog();
+
+    assertThat(instances.runs()).isOne();
   }
 
   @Test

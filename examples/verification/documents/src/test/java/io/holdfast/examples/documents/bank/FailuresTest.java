@@ -14,6 +14,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.test.context.SpringBootTest;
 import org.springframework.test.context.bean.override.mockito.MockitoSpyBean;
@@ -53,12 +54,18 @@ class FailuresTest {
     assertThatThrownBy(() -> bank.deposit(42, 1)).isInstanceOf(LeaseLostException.class);
   }
 
-  @RepeatedTest(200)
   @SuppressWarnings("try") // The outage lasts for the block.
-  void deposit_inAnOutage_fails() throws Exception {
+  @Test
+  void deposit_withoutRedis_fails() throws Exception {
     try (var outage = redis.outage()) {
       assertThatThrownBy(() -> bank.deposit(42, 1)).isInstanceOf(LockUnavailableException.class);
     }
+  }
+
+  @RepeatedTest(200)
+  void lock_afterAnOutage_isFreeAtOnce() throws Exception {
+    deposit_withoutRedis_fails();
+
     locks.lock("account:42").tryAcquire().orElseThrow().close();
   }
 }
