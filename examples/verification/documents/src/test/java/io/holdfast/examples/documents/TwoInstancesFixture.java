@@ -206,12 +206,8 @@ public final class TwoInstancesFixture implements AutoCloseable {
   private static final Duration AFTER_A_CRASH = Duration.ofMinutes(61);
 
   private final List<InMemoryRedis> masters;
-  private final EmbeddedDatabase database =
-      new EmbeddedDatabaseBuilder()
-          .setType(EmbeddedDatabaseType.H2)
-          .generateUniqueName(true)
-          .build();
-  private final JdbcClient jdbc = JdbcClient.create(database);
+  private final DataSource database;
+  private final JdbcClient jdbc;
   private final AtomicInteger crashes = new AtomicInteger();
   private final AtomicInteger runs = new AtomicInteger();
   private final AtomicReference<Runnable> duringWork = new AtomicReference<>(() -> {});
@@ -231,8 +227,14 @@ public final class TwoInstancesFixture implements AutoCloseable {
 
   /** Several masters form a quorum. */
   public TwoInstancesFixture(int masters, List<String> properties, Class<?>... beans) {
+    this(startH2(), masters, properties, beans);
+  }
+
+  private TwoInstancesFixture(
+      DataSource database, int masters, List<String> properties, Class<?>... beans) {
+    this.database = database;
+    this.jdbc = JdbcClient.create(database);
     this.masters = Stream.generate(TwoInstancesFixture::startRedis).limit(masters).toList();
-    jdbc.sql("SET DEFAULT_LOCK_TIMEOUT 90000").update();
     jdbc.sql("CREATE TABLE work (done INT)").update();
     String uris = this.masters.stream().map(InMemoryRedis::uri).collect(Collectors.joining(","));
     startFirst = () -> start("first", uris, properties, beans);
@@ -249,6 +251,23 @@ public final class TwoInstancesFixture implements AutoCloseable {
         List.of(
             "lease.first=15s", "lease.second=1h", "holdfast.lock.lease-time=${lease.${instance}}");
     return new TwoInstancesFixture(3, leaseTimes, beans);
+  }
+
+  /** Starts instances on a new database of any kind. {@link #reset()} works only with H2. */
+  public static TwoInstancesFixture onDatabase(DataSource database, Class<?>... beans) {
+    return new TwoInstancesFixture(
+        database, 1, List.of("holdfast.lock.fencing.initialize-schema=always"), beans);
+  }
+
+  /** Starts an H2 database, which ends with the fixture that uses it. */
+  public static EmbeddedDatabase startH2() {
+    EmbeddedDatabase h2 =
+        new EmbeddedDatabaseBuilder()
+            .setType(EmbeddedDatabaseType.H2)
+            .generateUniqueName(true)
+            .build();
+    JdbcClient.create(h2).sql("SET DEFAULT_LOCK_TIMEOUT 90000").update();
+    return h2;
   }
 
   /** Without client tracking, a holder notices a loss only at its next renewal. */
@@ -584,7 +603,9 @@ public final class TwoInstancesFixture implements AutoCloseable {
   public void close() {
     first.close();
     second.close();
-    database.shutdown();
+    if (database instanceof EmbeddedDatabase embedded) {
+      embedded.shutdown();
+    }
     masters.forEach(InMemoryRedis::close);
   }
 }

@@ -17,8 +17,8 @@ class PaymentJob {
   @Scheduled(fixedDelay = 1000)
   @DistributedJob(name = "payments", maxHold = "10m")
   public void sendPending() {
-    for (Payment payment :
-        jdbc.sql("SELECT * FROM payment WHERE state = 'pending'").query(Payment.class).list()) {
+    String due = "SELECT * FROM payment WHERE state = 'pending' AND due <= CURRENT_TIMESTAMP";
+    for (Payment payment : jdbc.sql(due + " ORDER BY due LIMIT 20").query(Payment.class).list()) {
       LockAssert.assertHeld(); // throws after a loss
       try {
         if (provider.pay(payment.id(), payment.account(), payment.amount())) {
@@ -28,6 +28,10 @@ class PaymentJob {
         }
       } catch (RuntimeException e) {
         LoggerFactory.getLogger(PaymentJob.class).warn("Payment {} stays pending", payment.id(), e);
+        jdbc.sql("UPDATE payment SET due = CURRENT_TIMESTAMP + INTERVAL '5' MINUTE WHERE id = ?")
+            .param(payment.id())
+            .update();
+        return; // also ends the run if a shutdown has interrupted it
       }
     }
   }

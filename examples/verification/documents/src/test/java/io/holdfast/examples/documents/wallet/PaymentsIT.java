@@ -152,11 +152,12 @@ class PaymentsIT {
   }
 
   @Test
-  void job_afterATimeout_continuesWithTheNextPayment() {
+  void job_afterATimeout_continuesWithTheNextPaymentInItsNextRun() {
     request(instances.first(), RENT);
     request(instances.first(), new Payment("tax", 42, 20));
 
     instances.play(Event.THROWS, PaymentsIT::sendPending);
+    sendPending(instances.first());
 
     assertThat(states(instances)).containsExactlyInAnyOrder("pending", "paid");
   }
@@ -183,8 +184,9 @@ class PaymentsIT {
         .isInstanceOf(AssertionError.class);
   }
 
-  /** Lets the job run once more, and compares the database with the provider. */
+  /** Lets the job run five minutes later, and compares the database with the provider. */
   private void assertSettled(long balance, String state) {
+    instances.jdbc().sql("UPDATE payment SET due = due - INTERVAL '5' MINUTE").update();
     sendPending(instances.second());
 
     instances.assertEffectsAreRecorded(PAID);
@@ -209,8 +211,16 @@ class PaymentsIT {
   }
 
   static void createTables(TwoInstancesFixture fixture) {
-    fixture.jdbc().sql(Document.named("docs/payments.md").code("sql").get(0)).update();
-    fixture.jdbc().sql("CREATE TABLE account (id BIGINT PRIMARY KEY, balance BIGINT)").update();
+    createTables(fixture.jdbc());
+  }
+
+  static void createTables(JdbcClient jdbc) {
+    for (String block : Document.named("docs/payments.md").code("sql")) {
+      for (String statement : block.strip().split(";\n", -1)) {
+        jdbc.sql(statement).update();
+      }
+    }
+    jdbc.sql("CREATE TABLE account (id BIGINT PRIMARY KEY, balance BIGINT)").update();
   }
 
   static void openAccount(TwoInstancesFixture fixture) {

@@ -1,0 +1,3 @@
+package io.holdfast.examples.documents.wallet;
+
+record Mail(String id, String recipient, String body) {}
