@@ -49,7 +49,7 @@ record Servers(
     SslOptions tls = tls(arguments);
     List<String> uris =
         given(arguments, environment).stream()
-            .flatMap(list -> Stream.of(BETWEEN_URIS.split(list.strip(), -1)))
+            .flatMap(Servers::split)
             .map(uri -> arguments.has(Option.TLS) ? withTls(uri) : uri)
             .map(uri -> arguments.has(Option.INSECURE) ? withoutVerification(uri) : uri)
             .toList();
@@ -63,6 +63,11 @@ record Servers(
             environment.getOrDefault(SENTINEL_VARIABLE, ""),
             SENTINEL_VARIABLE),
         arguments.get(Option.KEY_PREFIX, RedisLocks.DEFAULT_KEY_PREFIX));
+  }
+
+  /** Ignores the commas that empty entries leave at both ends of a list. */
+  private static Stream<String> split(String list) {
+    return Stream.of(BETWEEN_URIS.split(list.replaceAll("^[\\s,]+|[\\s,]+$", ""), -1));
   }
 
   private static List<String> given(Arguments arguments, Map<String, String> environment) {

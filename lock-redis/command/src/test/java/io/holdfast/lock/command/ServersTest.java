@@ -27,6 +27,7 @@ class ServersTest {
         "--tls                                  | rediss://x rediss://y rediss://z",
         "--insecure -u rediss://a?timeout=1s    | rediss://a?timeout=1s&verifyPeer=NONE",
         "--insecure -u rediss-sentinel://a#m    | rediss-sentinel://a?verifyPeer=NONE#m",
+        "-u ,redis://a,,redis://b,              | redis://a redis://b",
         "-u redis://a,redis://b                 | redis://a redis://b"
       })
   void options_applyToEachUri(String options, String uris) {
