@@ -35,7 +35,14 @@ public final class RedisAddress {
   private static final Pattern CONNECTION_STRING = Pattern.compile("(?is).*,\\s*\\w+\\s*=.*");
 
   /** What follows the first scheme in a list of URIs. */
-  private static final Pattern URI_LIST = Pattern.compile("(?i)[^/?#]*(/\\d*)?,\\s*rediss?://");
+  private static final Pattern URI_LIST =
+      Pattern.compile("(?i)[^/?#]*(/\\d*)?[,;\\s]\\s*rediss?://");
+
+  /** Spring leaves a placeholder in the text if its variable is not set. */
+  private static final Pattern UNRESOLVED_VARIABLE = Pattern.compile("^\\$|\\$\\{.*}");
+
+  /** A properties file and Docker's env file keep the quotes and brackets around a value. */
+  private static final Pattern QUOTED = Pattern.compile("(?i)[\"']|\\[\\s*[\"']?redis");
 
   private static final Pattern MASTER_NAME = Pattern.compile("(?i)#.|[?&;]sentinelMasterId=.");
   private static final Pattern BROKEN_ESCAPE = Pattern.compile("%(?!\\p{XDigit}{2})");
@@ -65,6 +72,12 @@ public final class RedisAddress {
    */
   public static RedisURI parse(String text) {
     String uri = text.strip();
+    if (QUOTED.matcher(uri).lookingAt()) {
+      throw refused("quotes or brackets are part of the value; remove them");
+    }
+    if (UNRESOLVED_VARIABLE.matcher(uri).find()) {
+      throw refused("it contains a variable, such as ${NAME}, that was not replaced; set it");
+    }
     int colon = uri.indexOf("://");
     if (colon < 0) {
       throw refused(
