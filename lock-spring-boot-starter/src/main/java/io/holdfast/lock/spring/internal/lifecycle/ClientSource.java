@@ -20,4 +20,16 @@ public record ClientSource<C extends LockClient>(
   public static <C extends LockClient> ClientSource<C> of(Supplier<C> connect) {
     return new ClientSource<>(connect, LockClient::close, () -> {});
   }
+
+  /** Returns a source that shows each new client to an action, before any caller gets it. */
+  ClientSource<C> peek(Consumer<LockClient> action) {
+    return new ClientSource<>(
+        () -> {
+          C client = connect.get();
+          action.accept(client);
+          return client;
+        },
+        close,
+        cleanUp);
+  }
 }

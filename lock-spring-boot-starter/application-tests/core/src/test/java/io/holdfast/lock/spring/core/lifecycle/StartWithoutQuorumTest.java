@@ -1,0 +1,111 @@
+package io.holdfast.lock.spring.core.lifecycle;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.holdfast.lock.spring.DistributedJob;
+import io.holdfast.lock.spring.DistributedLock;
+import io.holdfast.lock.spring.core.LockFixture;
+import io.holdfast.server.embedded.InMemoryRedis;
+import io.holdfast.server.testing.FreePort;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.context.LifecycleProcessor;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.context.support.DefaultLifecycleProcessor;
+import org.springframework.scheduling.annotation.EnableScheduling;
+import org.springframework.scheduling.annotation.Scheduled;
+
+/** An application that starts while its quorum is unavailable. */
+@ExtendWith(OutputCaptureExtension.class)
+@Tag("ci")
+class StartWithoutQuorumTest {
+
+  private static final String WARNING = "will fail on the quorum";
+
+  private final List<Integer> ports = Stream.generate(FreePort::next).limit(3).toList();
+  private final List<InMemoryRedis> masters = new CopyOnWriteArrayList<>();
+
+  /** Has every auto-configuration, and therefore every check. */
+  @Configuration(proxyBeanMethods = false)
+  @EnableAutoConfiguration
+  @EnableScheduling
+  static class Application {}
+
+  /** Has a job, and a method whose lease is too long for the quorum. */
+  static class Shop {
+
+    @DistributedLock(name = "export", leaseTime = "20h")
+    public void export() {}
+
+    @DistributedJob(name = "report")
+    @Scheduled(cron = "0 0 3 1 1 *")
+    public void report() {}
+  }
+
+  @AfterEach
+  void stopMasters() {
+    masters.forEach(InMemoryRedis::close);
+  }
+
+  private void startMasters() {
+    ports.forEach(port -> masters.add(InMemoryRedis.builder().port(port).start()));
+  }
+
+  private ApplicationContextRunner withoutQuorum(String... properties) {
+    String nodes =
+        ports.stream().map(port -> "redis://127.0.0.1:" + port).collect(Collectors.joining(","));
+    return new ApplicationContextRunner()
+        .withUserConfiguration(Application.class)
+        .withBean(Shop.class)
+        .withPropertyValues(LockFixture.longTimeouts())
+        .withPropertyValues(
+            "holdfast.lock.redlock.nodes=" + nodes, "holdfast.lock.redlock.delayed-restart=no-node")
+        .withPropertyValues(properties);
+  }
+
+  /** A training run for a class archive exits, and a checkpoint is taken, at the same point. */
+  @Test
+  @Timeout(value = 3, unit = TimeUnit.MINUTES)
+  void checks_beforeTheLifecycleStarts_doNotWaitForTheQuorum(CapturedOutput output) {
+    LifecycleProcessor startsMastersFirst =
+        new DefaultLifecycleProcessor() {
+          @Override
+          public void onRefresh() {
+            startMasters();
+            super.onRefresh();
+          }
+        };
+
+    withoutQuorum("holdfast.lock.redlock.connect-timeout=10m")
+        .withBean("lifecycleProcessor", LifecycleProcessor.class, () -> startsMastersFirst)
+        .run(context -> assertThat(context).hasNotFailed());
+
+    assertThat(output.getAll()).containsOnlyOnce(WARNING);
+  }
+
+  @Test
+  void limits_withoutFailFast_areCheckedWhenTheQuorumAppears(CapturedOutput output) {
+    withoutQuorum("holdfast.lock.fail-fast=false", "holdfast.lock.redlock.connect-timeout=3s")
+        .run(
+            context -> {
+              assertThat(context).hasNotFailed();
+
+              startMasters();
+
+              Awaitility.await().until(() -> output.getAll().contains(WARNING));
+            });
+  }
+}
