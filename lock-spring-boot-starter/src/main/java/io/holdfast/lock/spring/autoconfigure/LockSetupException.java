@@ -46,6 +46,12 @@ public final class LockSetupException extends RuntimeException {
         rejection);
   }
 
+  /** Returns the advice for a property that a profile inherits, and therefore cannot remove. */
+  static String howToUnset(String property) {
+    return "To override a value from another file or profile, set an empty value, as in '%s='."
+        .formatted(property);
+  }
+
   /** Returns what is wrong, as a sentence. */
   public String problem() {
     return problem;

@@ -3,12 +3,16 @@ package io.holdfast.lock.spring.autoconfigure;
 import io.holdfast.lock.spring.internal.connection.SslBundleConverter;
 import java.util.List;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.ssl.SslBundle;
 import org.springframework.boot.ssl.SslBundles;
 
 /** Creates connection details from {@code holdfast.lock.*}. */
 final class PropertiesConnectionDetails {
+
+  /** Only before a scheme, so that a blank in a password is reported as that. */
+  private static final Pattern BETWEEN_URIS = Pattern.compile("(?i)[\\s,]+(?=rediss?://)");
 
   private PropertiesConnectionDetails() {}
 
@@ -18,12 +22,12 @@ final class PropertiesConnectionDetails {
     Supplier<@Nullable SslBundle> bundle = current(redis.ssl(), bundles);
     String uri = redis.uri();
     if (uri == null || uri.isBlank()) {
-      return new Redis(redis.clusterNodes(), true, bundle);
+      return new Redis(addresses(redis.clusterNodes()), true, bundle);
     }
     if (!redis.clusterNodes().isEmpty()) {
       throw new LockSetupException(
           "Both holdfast.lock.redis.uri and holdfast.lock.redis.cluster-nodes are set.",
-          "Keep one of them.");
+          "Keep one of them. " + LockSetupException.howToUnset("holdfast.lock.redis.uri"));
     }
     return new Redis(List.of(uri), false, bundle);
   }
@@ -31,7 +35,15 @@ final class PropertiesConnectionDetails {
   /** Creates the details from {@code holdfast.lock.redlock}. */
   static RedLockConnectionDetails quorum(
       LockProperties.RedLock redlock, @Nullable SslBundles bundles) {
-    return new Quorum(redlock.nodes(), current(redlock.ssl(), bundles));
+    return new Quorum(addresses(redlock.nodes()), current(redlock.ssl(), bundles));
+  }
+
+  /** Also splits at blanks, as the {@code holdfast} command does, and ignores empty entries. */
+  private static List<String> addresses(List<String> entries) {
+    return entries.stream()
+        .flatMap(BETWEEN_URIS::splitAsStream)
+        .filter(address -> !address.isBlank())
+        .toList();
   }
 
   private static Supplier<@Nullable SslBundle> current(

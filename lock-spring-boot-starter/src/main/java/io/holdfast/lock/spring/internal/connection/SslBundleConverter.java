@@ -56,7 +56,8 @@ public final class SslBundleConverter {
     if (first == null) {
       return SslOptions.create();
     }
-    if (!uris.stream().allMatch(uri -> uri.startsWith("rediss"))) {
+    // An address with any other beginning uses TLS, or is rejected later with its own cause.
+    if (uris.stream().anyMatch(uri -> uri.matches("(?is)\\s*redis(-sentinel)?://.*"))) {
       throw new LockSetupException(
           "The Redis for locks has an SSL bundle, but one of its addresses does not use TLS.",
           "Write rediss://host:port instead of redis://host:port, or remove the bundle.");
