@@ -11,7 +11,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.awaitility.Awaitility;
-import org.slf4j.LoggerFactory;
 import org.slf4j.Marker;
 import org.slf4j.helpers.MessageFormatter;
 
@@ -21,7 +20,7 @@ import org.slf4j.helpers.MessageFormatter;
  */
 public final class ExpectedErrors extends TurboFilter implements AutoCloseable {
 
-  private final LoggerContext loggers = (LoggerContext) LoggerFactory.getILoggerFactory();
+  private final LoggerContext loggers = Logback.context();
   private final List<String> messages = new CopyOnWriteArrayList<>();
   private final String text;
 

@@ -12,6 +12,7 @@ import ch.qos.logback.core.read.ListAppender;
 import io.holdfast.lock.Lease;
 import io.holdfast.lock.LockClient;
 import io.holdfast.lock.redis.RedisLocks;
+import io.holdfast.lock.testkit.Logback;
 import io.holdfast.server.embedded.FaultyRedis;
 import io.holdfast.server.faults.LinkFault;
 import io.holdfast.server.testing.RealRedis;
@@ -39,7 +40,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.io.TempDir;
-import org.slf4j.LoggerFactory;
 
 /** Clients with their default timeouts on real servers, without a warm-up and without retries. */
 @EnabledIf("io.holdfast.server.testing.RealRedis#isAvailable")
@@ -180,7 +180,7 @@ class DefaultsIT {
             .uris(links.stream().map(FaultyRedis::uri).toList())
             .delayedRestart(DelayedRestart.NO_NODE)
             .nodeTimeout(Duration.ofMillis(20));
-    Logger logger = (Logger) LoggerFactory.getLogger(QuorumStartup.class);
+    Logger logger = Logback.logger(QuorumStartup.class);
     ListAppender<ILoggingEvent> log = new ListAppender<>();
     log.start();
     logger.setLevel(Level.WARN);

@@ -16,6 +16,7 @@ import io.holdfast.lock.engine.runtime.RenewalReplies;
 import io.holdfast.lock.spi.AcquireReply.Granted;
 import io.holdfast.lock.spi.BackendException;
 import io.holdfast.lock.spi.RenewalReply;
+import io.holdfast.lock.testkit.Logback;
 import io.holdfast.lock.testkit.VirtualRuntime;
 import java.time.Duration;
 import java.util.List;
@@ -23,7 +24,6 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.slf4j.LoggerFactory;
 
 /** The warning that leases could not be renewed. */
 class RenewalWarningTest {
@@ -32,8 +32,7 @@ class RenewalWarningTest {
   private static final Duration UNTIL_RETRY = LEASE_TIME.dividedBy(15);
   private static final String CAUSE = "an outage of this test only";
 
-  private final Logger logger =
-      (Logger) LoggerFactory.getLogger("io.holdfast.lock.engine.lease.Watchdog");
+  private final Logger logger = Logback.logger("io.holdfast.lock.engine.lease.Watchdog");
   private final ListAppender<ILoggingEvent> log = new ListAppender<>();
   private final VirtualRuntime runtime = new VirtualRuntime();
   private final ScriptedBackend backend = new ScriptedBackend();
@@ -168,7 +167,7 @@ class RenewalWarningTest {
 
   @Test
   void manyLostLeases_logAHundredWarnings_andTheNumberOfTheOthers() {
-    Logger losses = (Logger) LoggerFactory.getLogger("io.holdfast.lock.engine.runtime.LossLog");
+    Logger losses = Logback.logger("io.holdfast.lock.engine.runtime.LossLog");
     losses.setLevel(Level.WARN);
     losses.addAppender(log);
     try {

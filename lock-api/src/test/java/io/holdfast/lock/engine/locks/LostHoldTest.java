@@ -23,6 +23,7 @@ import io.holdfast.lock.ReleaseResult;
 import io.holdfast.lock.engine.EngineFixture;
 import io.holdfast.lock.spi.LockKind.Family;
 import io.holdfast.lock.testkit.ExpectedErrors;
+import io.holdfast.lock.testkit.Logback;
 import java.lang.ref.WeakReference;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -36,7 +37,6 @@ import org.junit.jupiter.api.Named;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
-import org.slf4j.LoggerFactory;
 
 /** A thread that has lost a lock, or has left its fixed lease to expire. */
 // The tests lock and unlock in orders that a finally block cannot express.
@@ -498,7 +498,7 @@ class LostHoldTest {
   @Test
   void plainUnlock_warnsOnlyAfterALoss() {
     Lock plain = fixture.client.lock("warned").asLock();
-    Logger logger = (Logger) LoggerFactory.getLogger(ReentrantView.class);
+    Logger logger = Logback.logger(ReentrantView.class);
     ListAppender<ILoggingEvent> log = new ListAppender<>();
     log.start();
     logger.setLevel(Level.WARN);
@@ -521,7 +521,7 @@ class LostHoldTest {
 
   @Test
   void expiredFixedLeases_logOneWarningAMinute_forEachGroup() {
-    Logger logger = (Logger) LoggerFactory.getLogger("io.holdfast.lock.engine.runtime.LossLog");
+    Logger logger = Logback.logger("io.holdfast.lock.engine.runtime.LossLog");
     ListAppender<ILoggingEvent> log = new ListAppender<>();
     log.start();
     logger.setLevel(Level.WARN);

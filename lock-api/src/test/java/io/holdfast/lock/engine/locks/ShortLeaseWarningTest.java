@@ -6,17 +6,16 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
+import io.holdfast.lock.testkit.Logback;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.slf4j.LoggerFactory;
 
 class ShortLeaseWarningTest {
 
-  private final Logger logger =
-      (Logger) LoggerFactory.getLogger("io.holdfast.lock.engine.locks.ShortLeaseWarning");
+  private final Logger logger = Logback.logger("io.holdfast.lock.engine.locks.ShortLeaseWarning");
   private final ListAppender<ILoggingEvent> log = new ListAppender<>();
   private final ShortLeaseWarning warning = new ShortLeaseWarning(Duration.ofMillis(4321));
 

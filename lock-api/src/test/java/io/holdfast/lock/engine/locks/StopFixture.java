@@ -9,6 +9,7 @@ import io.holdfast.lock.LockClient;
 import io.holdfast.lock.LockOptions;
 import io.holdfast.lock.engine.DefaultLockClient;
 import io.holdfast.lock.engine.SystemRuntime;
+import io.holdfast.lock.testkit.Logback;
 import io.holdfast.lock.testkit.MemoryBackend;
 import io.holdfast.lock.testkit.RealTime;
 import java.time.Duration;
@@ -21,7 +22,6 @@ import java.util.concurrent.Executors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
-import org.slf4j.LoggerFactory;
 import org.slf4j.Marker;
 
 /** Two clients with real threads, and the warnings about one lock name. */
@@ -39,7 +39,7 @@ abstract class StopFixture {
   final LockClient other = newClient();
   final List<String> warnings = new CopyOnWriteArrayList<>();
 
-  private final LoggerContext loggers = (LoggerContext) LoggerFactory.getILoggerFactory();
+  private final LoggerContext loggers = Logback.context();
   private final TurboFilter collector =
       new TurboFilter() {
         @Override

@@ -4,9 +4,9 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.AppenderBase;
+import io.holdfast.lock.testkit.Logback;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
-import org.slf4j.LoggerFactory;
 
 /**
  * Collects the warnings and errors of a logger and its children, or also messages of lower levels.
@@ -33,7 +33,7 @@ public final class LogWarnings implements AutoCloseable {
 
   public LogWarnings(String logger, Level lowest) {
     this.lowest = lowest;
-    this.logger = (Logger) LoggerFactory.getLogger(logger);
+    this.logger = Logback.logger(logger);
     this.logger.setLevel(lowest);
     log.start();
     this.logger.addAppender(log);

@@ -19,6 +19,7 @@ import io.holdfast.lock.spring.LockFailureHandler;
 import io.holdfast.lock.spring.LockedCall;
 import io.holdfast.lock.spring.OnFailure;
 import io.holdfast.lock.spring.core.LockFixture;
+import io.holdfast.lock.testkit.Logback;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -26,7 +27,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.slf4j.LoggerFactory;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
@@ -251,7 +251,7 @@ class FailurePolicyTest extends LockFixture {
 
   @Test
   void skippedCall_isLoggedWithLockAndHolder() {
-    Logger logger = (Logger) LoggerFactory.getLogger("io.holdfast.lock.spring.internal.method");
+    Logger logger = Logback.logger("io.holdfast.lock.spring.internal.method");
     ListAppender<ILoggingEvent> log = new ListAppender<>();
     log.start();
     logger.addAppender(log);

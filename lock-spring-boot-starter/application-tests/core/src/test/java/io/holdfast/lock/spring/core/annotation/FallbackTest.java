@@ -10,11 +10,11 @@ import io.holdfast.lock.spring.HeldLock;
 import io.holdfast.lock.spring.OnFailure;
 import io.holdfast.lock.spring.core.LockFixture;
 import io.holdfast.lock.spring.core.transaction.TransactionTest;
+import io.holdfast.lock.testkit.Logback;
 import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
-import org.slf4j.LoggerFactory;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.transaction.annotation.Transactional;
@@ -121,7 +121,7 @@ class FallbackTest extends LockFixture {
 
   @Test
   void skippedRun_writesOneDebugLine(CapturedOutput output) {
-    Logger logger = (Logger) LoggerFactory.getLogger("io.holdfast.lock.spring.internal.method");
+    Logger logger = Logback.logger("io.holdfast.lock.spring.internal.method");
     logger.setLevel(Level.DEBUG);
     try {
       application()

@@ -17,6 +17,7 @@ import io.holdfast.lock.spring.LockKind;
 import io.holdfast.lock.spring.core.LockFixture;
 import io.holdfast.lock.spring.integration.HoldfastLockRegistry;
 import io.holdfast.lock.spring.shedlock.HoldfastLockProvider;
+import io.holdfast.lock.testkit.Logback;
 import io.holdfast.server.testing.RespClient;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -39,7 +40,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.slf4j.LoggerFactory;
 import org.springframework.boot.test.context.assertj.AssertableApplicationContext;
 import org.springframework.context.ApplicationContext;
 import org.springframework.core.NestedExceptionUtils;
@@ -195,7 +195,7 @@ abstract class LossAtReleaseContract {
   /** What one call has caused. */
   private record Result(Throwable failure, List<String> warnings, long losses, long released) {}
 
-  private final Logger logger = (Logger) LoggerFactory.getLogger("io.holdfast");
+  private final Logger logger = Logback.logger("io.holdfast");
   private final Level level = logger.getLevel();
   private final ListAppender<ILoggingEvent> log = new ListAppender<>();
   private final MeterRegistry meters = new SimpleMeterRegistry();
