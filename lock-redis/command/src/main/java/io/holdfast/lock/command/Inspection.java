@@ -8,6 +8,7 @@ import io.holdfast.lock.LockList;
 import io.holdfast.lock.LockQuery;
 import io.holdfast.lock.LockReport;
 import io.holdfast.lock.LockType;
+import io.holdfast.lock.engine.locks.OtherLockType;
 import io.holdfast.lock.redlock.RedLockClient;
 import java.time.Duration;
 import java.util.List;
@@ -159,6 +160,14 @@ final class Inspection {
             "Lock '%s' is not held%s"
                 .formatted(
                     Text.printable(lockName), owner == null ? "" : " by " + Text.printable(owner)));
+      }
+      if (!released.wasHeld()) {
+        OtherLockType.find(admin, type, lockName)
+            .ifPresent(
+                held ->
+                    output.report(
+                        "%s. To free it, use --type %s"
+                            .formatted(Text.printable(held.description()), name(held.type()))));
       }
       return released.wasHeld() ? 0 : CommandException.NOT_AVAILABLE;
     }

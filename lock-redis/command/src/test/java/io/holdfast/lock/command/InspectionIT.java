@@ -3,7 +3,9 @@ package io.holdfast.lock.command;
 import static io.holdfast.lock.command.Command.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.holdfast.lock.LeaderElection.Candidacy;
 import io.holdfast.lock.Lease;
+import io.holdfast.lock.LeaseEnd;
 import io.holdfast.lock.LockClient;
 import io.holdfast.lock.LossReason;
 import io.holdfast.server.testing.RealRedis;
@@ -192,6 +194,36 @@ class InspectionIT {
       assertThat(result.status()).isEqualTo(1);
       assertThat(result.errors()).isEqualTo("holdfast: Lock 'kept' is not held by billing\n");
       assertThat(lease.isHeld()).isTrue();
+    }
+  }
+
+  @Test
+  void release_ofAnElectionAsAMutex_freesNothingAndSaysHowToFreeIt() {
+    CompletableFuture<Lease> term = new CompletableFuture<>();
+    try (Candidacy leader = client.election("poller").campaign(term::complete)) {
+      term.join();
+
+      Command.Result result = run("release", "--type", "mutex", "poller");
+
+      assertThat(result.status()).isEqualTo(1);
+      assertThat(result.errors())
+          .contains(
+              "An election of that name is held by shop@node-1:7. To free it, use --type election");
+      assertThat(leader.term()).contains(term.join());
+      assertThat(run("release", "--type", "election", "poller").status()).isZero();
+    }
+  }
+
+  @Test
+  void release_ofAnElectionWithoutAType_freesIt() {
+    CompletableFuture<Lease> term = new CompletableFuture<>();
+    try (Candidacy unused = client.election("board").campaign(term::complete)) {
+      term.join();
+
+      assertThat(run("release", "board").status()).isZero();
+
+      assertThat(term.join().ended().toCompletableFuture().join())
+          .isInstanceOf(LeaseEnd.Lost.class);
     }
   }
 

@@ -1,5 +1,7 @@
 package io.holdfast.lock.spring.actuate;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.holdfast.lock.ForcedRelease;
 import io.holdfast.lock.LockAdmin;
@@ -8,6 +10,8 @@ import io.holdfast.lock.LockList;
 import io.holdfast.lock.LockQuery;
 import io.holdfast.lock.LockType;
 import io.holdfast.lock.LockUnavailableException;
+import io.holdfast.lock.engine.locks.OtherLockType;
+import java.net.URLEncoder;
 import java.security.Principal;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -137,7 +141,8 @@ final class LocksEndpointWebExtension {
 
   /**
    * Releases a mutex that another client holds. The status is 200 with the result, 404 if it was
-   * not held, or 503 if Redis did not reply; then it may have been released or not.
+   * not held, or 503 if Redis did not reply; then it may have been released or not. With 404, the
+   * reason names any lock of another type that is held under this name, such as an election.
    *
    * @param security the operator
    * @param name the name of the lock; slashes in it are slashes in the path
@@ -146,7 +151,7 @@ final class LocksEndpointWebExtension {
   WebEndpointResponse<ForceReleaseDescriptor> forceRelease(
       SecurityContext security, @Selector(match = Selector.Match.ALL_REMAINING) String... name) {
     String lockName = LocksEndpoint.nameIn(name);
-    return release(security, lockName, admin -> admin.forceRelease(lockName));
+    return release(security, LockType.MUTEX, lockName, admin -> admin.forceRelease(lockName));
   }
 
   /**
@@ -165,11 +170,14 @@ final class LocksEndpointWebExtension {
       @org.springframework.lang.Nullable @Nullable LockType type,
       @org.springframework.lang.Nullable @Nullable String owner) {
     LockType released = type == null ? LockType.MUTEX : type;
-    return release(security, name, admin -> admin.forceRelease(released, name, owner));
+    return release(security, released, name, admin -> admin.forceRelease(released, name, owner));
   }
 
   private WebEndpointResponse<ForceReleaseDescriptor> release(
-      SecurityContext security, String lockName, Function<LockAdmin, ForcedRelease> release) {
+      SecurityContext security,
+      LockType type,
+      String lockName,
+      Function<LockAdmin, ForcedRelease> release) {
     if (!writable.getAsBoolean()) {
       return new WebEndpointResponse<>(METHOD_NOT_ALLOWED);
     }
@@ -186,7 +194,8 @@ final class LocksEndpointWebExtension {
       audit(operator, unknown);
       return new WebEndpointResponse<>(unknown, UNAVAILABLE);
     }
-    ForceReleaseDescriptor taken = ForceReleaseDescriptor.of(forced);
+    String hint = forced.wasHeld() ? null : hintAtOtherType(type, lockName);
+    ForceReleaseDescriptor taken = ForceReleaseDescriptor.of(forced, hint);
     if (forced.wasHeld()) {
       LOG.warn(
           "{} force-released lock '{}' held by {}: {}, fencing token {}",
@@ -196,12 +205,25 @@ final class LocksEndpointWebExtension {
           taken.outcome(),
           taken.fencingToken());
     } else {
-      LOG.warn("{} tried to force-release lock '{}', but it was not held", operator, lockName);
+      LOG.warn(
+          "{} tried to force-release lock '{}', but it was not held{}",
+          operator,
+          lockName,
+          hint == null ? "" : ". " + hint);
     }
     audit(operator, taken);
     return new WebEndpointResponse<>(
         taken,
         forced.wasHeld() ? WebEndpointResponse.STATUS_OK : WebEndpointResponse.STATUS_NOT_FOUND);
+  }
+
+  private @Nullable String hintAtOtherType(LockType tried, String lockName) {
+    return OtherLockType.find(client.admin(), tried, lockName)
+        .map(
+            held ->
+                "%s. To free it, send DELETE to this endpoint with ?name=%s&type=%s"
+                    .formatted(held.description(), URLEncoder.encode(lockName, UTF_8), held.type()))
+        .orElse(null);
   }
 
   private static String operator(SecurityContext security) {
@@ -242,7 +264,7 @@ final class LocksEndpointWebExtension {
    * @param owner the owner name of the former holder
    * @param fencingToken greater than the token of the former holder, and smaller than that of the
    *     next one
-   * @param reason why the outcome is unknown
+   * @param reason why the outcome is unknown, or how to free a lock of another type with this name
    */
   @JsonInclude(JsonInclude.Include.ALWAYS)
   record ForceReleaseDescriptor(
@@ -253,9 +275,9 @@ final class LocksEndpointWebExtension {
       @Nullable String reason)
       implements OperationResponseBody {
 
-    static ForceReleaseDescriptor of(ForcedRelease forced) {
+    static ForceReleaseDescriptor of(ForcedRelease forced, @Nullable String hint) {
       if (!forced.wasHeld()) {
-        return new ForceReleaseDescriptor(forced.lockName(), Outcome.NOT_HELD, null, null, null);
+        return new ForceReleaseDescriptor(forced.lockName(), Outcome.NOT_HELD, null, null, hint);
       }
       return new ForceReleaseDescriptor(
           forced.lockName(),

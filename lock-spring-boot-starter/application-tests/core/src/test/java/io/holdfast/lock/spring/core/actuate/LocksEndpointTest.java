@@ -2,6 +2,7 @@ package io.holdfast.lock.spring.core.actuate;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.holdfast.lock.LeaderElection.Candidacy;
 import io.holdfast.lock.Lease;
 import io.holdfast.lock.LockClient;
 import io.holdfast.lock.LockOptions;
@@ -492,6 +493,37 @@ class LocksEndpointTest extends LockFixture {
   @Test
   void delete_ofAFreeLock_returns404() throws Exception {
     assertThat(call(unrestricted, "DELETE", "/endpoint:free").status()).isEqualTo(404);
+  }
+
+  @Test
+  void delete_ofAnElectionByItsName_freesNothingAndSaysHowToFreeIt() throws Exception {
+    String name = "endpoint:poller";
+    CompletableFuture<Lease> term = new CompletableFuture<>();
+    try (Candidacy leader = rival().election(name).campaign(term::complete)) {
+      term.join();
+
+      Response refused = call(unrestricted, "DELETE", "/" + name);
+
+      assertThat(refused.status()).isEqualTo(404);
+      assertThat(refused.json()).containsEntry("outcome", "NOT_HELD");
+      assertThat(leader.term()).contains(term.join());
+      String reason = (String) refused.json().get("reason");
+      assertThat(reason).startsWith("An election of that name is held by ");
+      assertThat(call(unrestricted, "DELETE", reason.substring(reason.indexOf('?'))).status())
+          .isEqualTo(200);
+    }
+  }
+
+  @Test
+  void delete_ofAMutexAsAnotherType_namesTheMutex() throws Exception {
+    try (Lease lease = hold(readOnly, "endpoint:typed")) {
+      Response refused = call(unrestricted, "DELETE", "?name=endpoint:typed&type=SEMAPHORE");
+
+      assertThat((String) refused.json().get("reason"))
+          .startsWith("A mutex")
+          .endsWith("type=MUTEX");
+      assertThat(lease.isHeld()).isTrue();
+    }
   }
 
   @Test
