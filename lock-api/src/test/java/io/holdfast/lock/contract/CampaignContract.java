@@ -12,6 +12,7 @@ import io.holdfast.lock.LockOptions;
 import io.holdfast.lock.LossReason;
 import io.holdfast.lock.testkit.ExpectedErrors;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
 
@@ -115,6 +116,39 @@ public abstract class CampaignContract extends ContractKit {
             });
 
     assertThat(awaitTerm(second, 1).fencingToken()).isGreaterThan(term.fencingToken());
+  }
+
+  @Test
+  void stepDown_notifiesTheLeaderBeforeItReleasesTheTerm() {
+    CompletableFuture<Lease> term = new CompletableFuture<>();
+    CompletableFuture<Boolean> wasStillHeld = new CompletableFuture<>();
+    Candidate first =
+        new Candidate() {
+          @Override
+          public void elected(Lease lease) {
+            term.complete(lease);
+          }
+
+          @Override
+          public void lost(LeaseLostException loss) {
+            wasStillHeld.complete(term.join().isHeld());
+          }
+        };
+    Recorder second = new Recorder();
+    try (Candidacy leader = election(client()).campaign(first)) {
+      term.join();
+      election(client()).campaign(second);
+
+      await()
+          .until(
+              () -> {
+                // The first candidate may be elected again before the second one is queued.
+                stepDown(leader);
+                return !second.terms.isEmpty();
+              });
+
+      assertThat(wasStillHeld).isCompletedWithValue(true);
+    }
   }
 
   @Test

@@ -3,10 +3,12 @@ package io.holdfast.lock.contract;
 import static java.util.concurrent.TimeUnit.MINUTES;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
+import static org.junit.jupiter.api.Assumptions.abort;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import io.holdfast.lock.DistributedLock;
 import io.holdfast.lock.LeaderElection;
+import io.holdfast.lock.LeaderElection.Candidacy;
 import io.holdfast.lock.Lease;
 import io.holdfast.lock.LockClient;
 import io.holdfast.lock.LockOptions;
@@ -136,6 +138,15 @@ public abstract class ContractKit {
   static <T> void assumeImplemented(Consumer<T> method) {
     Throwable refusal = catchThrowable(() -> method.accept(null));
     assumeFalse(refusal instanceof UnsupportedOperationException, () -> refusal.getMessage());
+  }
+
+  /** Skips the test if a custom implementation lacks the method. */
+  static void stepDown(Candidacy candidacy) {
+    try {
+      candidacy.stepDown();
+    } catch (UnsupportedOperationException refusal) {
+      abort(refusal.getMessage());
+    }
   }
 
   static boolean isParked(Thread thread) {

@@ -62,6 +62,31 @@ public abstract class LeadContract extends ContractKit {
   }
 
   @Test
+  void stepDown_releasesTheTermOnlyAfterTheWork() {
+    Candidacy leader = lead(election(client()), slow);
+    Lease term = slow.awaitTerm(1);
+
+    stepDown(leader);
+    slow.awaitInterrupt();
+    awaitAnotherCandidate();
+
+    assertThat(term.isHeld()).isTrue();
+    assertThat(next.terms).isEmpty();
+    slow.finish();
+    assertThat(next.awaitTerm(1).fencingToken()).isGreaterThan(term.fencingToken());
+  }
+
+  @Test
+  void stepDown_keepsTheCandidacy() {
+    Candidacy leader = lead(election(client()), next);
+    Lease first = next.awaitTerm(1);
+
+    stepDown(leader);
+
+    assertThat(next.awaitTerm(2).fencingToken()).isGreaterThan(first.fencingToken());
+  }
+
+  @Test
   void shutdown_releasesTheTermOnlyAfterTheWork() throws Exception {
     LockClient client = clientToClose();
     assumeImplemented(client::shutdown);

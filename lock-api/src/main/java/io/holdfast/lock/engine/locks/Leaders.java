@@ -10,7 +10,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeoutException;
 
-/** All {@link Leadership}s of one client, for its shutdown. Thread-safe. */
+/** The candidates of one client, for its shutdown. Thread-safe. */
 public final class Leaders {
 
   private static final Duration WAIT_AT_CLOSE = Duration.ofSeconds(1);
@@ -20,6 +20,9 @@ public final class Leaders {
 
   /** See {@link Leadership#start}. */
   final Set<String> activeElections = ConcurrentHashMap.newKeySet();
+
+  /** Also those of campaigns. Each one removes itself when it is closed. */
+  final Set<CandidateMonitor> monitors = ConcurrentHashMap.newKeySet();
 
   volatile boolean isPaused;
 
@@ -34,7 +37,7 @@ public final class Leaders {
   public CompletableFuture<?> pause(Collection<Thread> ignored) {
     isPaused = true;
     List<Leadership> others = all.stream().filter(each -> !ignored.contains(each.thread)).toList();
-    others.forEach(Leadership::interrupt);
+    others.forEach(each -> each.interrupt(CandidateMonitor.STOPPING));
     return Stages.allOf(others.stream().map(each -> each.attempt));
   }
 
@@ -44,7 +47,7 @@ public final class Leaders {
   }
 
   void resign() {
-    all.forEach(Leadership::resign);
+    all.forEach(each -> each.resign(CandidateMonitor.STOPPING));
   }
 
   /** Ends all terms, so that closing the client releases none whose work is still running. */
@@ -55,5 +58,6 @@ public final class Leaders {
     } catch (TimeoutException e) {
       all.forEach(Leadership::leaveTermToExpire);
     }
+    monitors.forEach(CandidateMonitor::close);
   }
 }

@@ -1,6 +1,7 @@
 package io.holdfast.lock.spring.internal.lifecycle;
 
 import io.holdfast.lock.LockClient;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -55,6 +56,11 @@ final class ClientRegistration<T> {
     if (after.registered != registered) {
       unregister.accept(registered); // The client was replaced in the meantime.
     }
+  }
+
+  /** Returns the registration with the current client, if there is one. */
+  Optional<T> current() {
+    return Optional.ofNullable(state.get().registered);
   }
 
   /** Ends the registration with the current client. */

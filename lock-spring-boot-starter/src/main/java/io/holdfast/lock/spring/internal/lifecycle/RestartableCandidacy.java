@@ -65,6 +65,11 @@ final class RestartableCandidacy implements Candidacy {
   }
 
   @Override
+  public void stepDown() {
+    registration.current().map(campaign -> campaign.candidacy).ifPresent(Candidacy::stepDown);
+  }
+
+  @Override
   public void resign() {
     resigned = true;
     client.unregister(registration);

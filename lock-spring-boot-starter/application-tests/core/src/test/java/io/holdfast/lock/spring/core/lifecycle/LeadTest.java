@@ -9,6 +9,7 @@ import io.holdfast.lock.LockAdmin;
 import io.holdfast.lock.LockClient;
 import io.holdfast.lock.LockType;
 import io.holdfast.lock.spring.core.LockFixture;
+import io.holdfast.lock.spring.test.AutoConfigureNoOpLocks;
 import io.holdfast.lock.testkit.LeaderWork;
 import java.time.Duration;
 import java.util.UUID;
@@ -126,6 +127,41 @@ class LeadTest extends LockFixture {
 
               Lease term = work.awaitTerm(2);
               assertThat(context.getBean(Candidacy.class).term()).contains(term);
+            });
+  }
+
+  @Test
+  void stepDown_afterARestart_endsTheTermOfTheNewClient() {
+    work.finish();
+    leading(application(), () -> {})
+        .run(
+            context -> {
+              work.awaitTerm(1);
+              context.stop();
+              context.getBean(Candidacy.class).stepDown(); // Does nothing without a client.
+              context.start();
+              work.awaitTerm(2);
+
+              context.getBean(Candidacy.class).stepDown();
+
+              work.awaitTerm(3);
+            });
+  }
+
+  @AutoConfigureNoOpLocks
+  static class NoOp {}
+
+  @Test
+  void stepDown_withNoOpLocks_interruptsTheWorkAndRunsItAgain() {
+    work.finish();
+    leading(new ApplicationContextRunner().withUserConfiguration(NoOp.class), () -> {})
+        .run(
+            context -> {
+              work.awaitTerm(1);
+
+              context.getBean(Candidacy.class).stepDown();
+
+              work.awaitTerm(2);
             });
   }
 

@@ -1,0 +1,113 @@
+package io.holdfast.lock.engine.locks;
+
+import io.holdfast.lock.LeaderElection;
+import io.holdfast.lock.Lease;
+import io.holdfast.lock.LeaseLostException;
+import io.holdfast.lock.LockUnavailableException;
+import io.holdfast.lock.engine.runtime.Engine;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Shows operators whether one candidate leads: logs the beginning and the end of each term, and
+ * supplies the gauge of the election. Thread-safe.
+ */
+final class CandidateMonitor {
+
+  static final String RELEASED = "its lease was released";
+  static final String RESIGNED = "the candidate resigned";
+  static final String STEPPED_DOWN = "the candidate stepped down";
+  static final String STOPPING = "the application is stopping";
+
+  private static final Logger LOG = LoggerFactory.getLogger(LeaderElection.class.getName());
+
+  private final String election;
+  private final CompletableFuture<Void> closed = new CompletableFuture<>();
+
+  /** The term whose end has not been logged yet. */
+  private final AtomicReference<@Nullable Lease> current = new AtomicReference<>();
+
+  /** Whether an acquisition has failed since the last term began. */
+  private volatile boolean hasFailed;
+
+  private CandidateMonitor(String election) {
+    this.election = election;
+  }
+
+  /** Registers a new candidate, until this monitor or the client is closed. */
+  static CandidateMonitor start(Engine engine, Leaders leaders, String election) {
+    CandidateMonitor monitor = new CandidateMonitor(election);
+    CompletionStage<Void> end = monitor.closed;
+    end.thenRun(engine.events.campaigning(election, monitor::isLeader));
+    leaders.monitors.add(monitor);
+    end.thenRun(() -> leaders.monitors.remove(monitor));
+    if (engine.closed) {
+      monitor.close();
+    }
+    return monitor;
+  }
+
+  private boolean isLeader() {
+    Lease term = current.get();
+    return term != null && term.isHeld();
+  }
+
+  void onTermBegun(Lease term) {
+    hasFailed = false;
+    current.set(term);
+    LOG.info(
+        "Term {} of election '{}' has begun: this client leads", term.fencingToken(), election);
+    term.ended().thenRun(() -> onLeaseEnded(term));
+  }
+
+  /** Logs the end of a term whose lease has been released or lost, unless it has been logged. */
+  void onLeaseEnded(Lease term) {
+    onTermEnded(term, RELEASED);
+  }
+
+  /**
+   * Logs the end of a term, unless it has been logged.
+   *
+   * @param reason completes "because", and does not apply if the lease was lost before
+   */
+  void onTermEnded(Lease term, String reason) {
+    if (current.compareAndSet(term, null)) {
+      LOG.info(
+          "Term {} of election '{}' has ended because {}",
+          term.fencingToken(),
+          election,
+          lossOr(term, reason));
+    }
+  }
+
+  private static String lossOr(Lease term, String reason) {
+    try {
+      term.ensureHeld();
+      return reason;
+    } catch (LeaseLostException loss) {
+      return "its lease was lost: " + loss.reason().description();
+    } catch (IllegalStateException released) {
+      return reason;
+    }
+  }
+
+  /** Logs a failed acquisition. Only the first one of an outage has a stack trace. */
+  void onFailure(Logger log, Throwable failure) {
+    String message = "Could not campaign in election '{}'; retrying in 1 second";
+    if (hasFailed && failure instanceof LockUnavailableException) {
+      log.warn(message + ". {}", election, failure.getMessage());
+    } else {
+      log.warn(message, election, failure);
+    }
+    hasFailed = true;
+  }
+
+  /** Removes the candidate from the gauge. Closing twice has no effect. */
+  void close() {
+    closed.complete(null);
+  }
+}

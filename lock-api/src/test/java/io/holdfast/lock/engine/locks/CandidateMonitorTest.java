@@ -1,0 +1,267 @@
+package io.holdfast.lock.engine.locks;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.turbo.TurboFilter;
+import ch.qos.logback.core.spi.FilterReply;
+import io.holdfast.lock.LeaderElection.Candidacy;
+import io.holdfast.lock.Lease;
+import io.holdfast.lock.LockOptions;
+import io.holdfast.lock.engine.DefaultLockClient;
+import io.holdfast.lock.engine.EngineFixture;
+import io.holdfast.lock.metrics.Instrumentation;
+import io.holdfast.lock.spi.LockKind;
+import io.holdfast.lock.testkit.ExpectedErrors;
+import io.holdfast.lock.testkit.LeaderWork;
+import io.holdfast.lock.testkit.Logback;
+import io.holdfast.lock.testkit.MemoryBackend;
+import io.holdfast.lock.testkit.RealTime;
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.UUID;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.slf4j.Marker;
+import org.slf4j.helpers.MessageFormatter;
+
+/** What operators see of a candidate: its log lines and the gauge of its election. */
+class CandidateMonitorTest {
+
+  /** The two ways to become a candidate. */
+  enum Method {
+    LEAD,
+    CAMPAIGN
+  }
+
+  private record Line(Level level, String text, boolean hasStackTrace) {}
+
+  private final String name = UUID.randomUUID().toString();
+  private final EngineFixture fixture = new EngineFixture();
+  private final MeterRegistry meters = new SimpleMeterRegistry();
+  private final MemoryBackend backend = new MemoryBackend(fixture.store);
+  private final DefaultLockClient client = meteredClient(backend);
+  private final List<Line> log = new CopyOnWriteArrayList<>();
+
+  private final TurboFilter collector =
+      new TurboFilter() {
+        @Override
+        public FilterReply decide(
+            Marker marker,
+            Logger logger,
+            Level level,
+            String format,
+            Object[] values,
+            Throwable e) {
+          if (Arrays.toString(values).contains(name)) {
+            var message = MessageFormatter.arrayFormat(format, values);
+            log.add(new Line(level, message.getMessage(), message.getThrowable() != null));
+          }
+          return FilterReply.NEUTRAL;
+        }
+      };
+
+  @BeforeEach
+  void collect() {
+    RealTime.allowForABusyMachine();
+    Logback.context().addTurboFilter(collector);
+  }
+
+  @AfterEach
+  void close() {
+    Logback.context().getTurboFilterList().remove(collector);
+    client.close();
+  }
+
+  private DefaultLockClient meteredClient(MemoryBackend own) {
+    return DefaultLockClient.create(
+        own, LockOptions.defaults(), fixture.runtime, Instrumentation.events(meters, null));
+  }
+
+  private Candidacy join(Method method) {
+    return method == Method.LEAD
+        ? client.election(name).lead(LeaderWork.prompt())
+        : client.election(name).campaign(term -> {});
+  }
+
+  private Candidacy elected(Method method) {
+    Candidacy candidacy = join(method);
+    await().until(() -> !infos().isEmpty());
+    return candidacy;
+  }
+
+  private List<String> infos() {
+    return log.stream().filter(line -> line.level == Level.INFO).map(Line::text).toList();
+  }
+
+  private void assertFirstTermEnded(String reason) {
+    await().until(() -> infos().size() >= 2);
+    assertThat(infos().get(1)).endsWith("has ended because " + reason);
+  }
+
+  private List<Double> gauges() {
+    return meters.find("holdfast.election.leader").tag("name", name).gauges().stream()
+        .map(Gauge::value)
+        .toList();
+  }
+
+  // ---- the log
+
+  @ParameterizedTest
+  @EnumSource
+  void term_isLoggedOnceAtItsBeginningAndOnceAtItsEnd(Method method) {
+    Candidacy leader = elected(method);
+    Lease term = leader.term().orElseThrow();
+
+    leader.resign();
+    await().until(() -> !term.isHeld() && gauges().isEmpty());
+
+    String prefix = "Term %s of election '%s' has ".formatted(term.fencingToken(), name);
+    assertThat(infos())
+        .containsExactly(
+            prefix + "begun: this client leads", prefix + "ended because the candidate resigned");
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void stepDown_isTheReason(Method method) {
+    elected(method).stepDown();
+
+    assertFirstTermEnded("the candidate stepped down");
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void release_isTheReason(Method method) {
+    elected(method).term().orElseThrow().release();
+
+    assertFirstTermEnded("its lease was released");
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void loss_isTheReason(Method method) {
+    elected(method);
+
+    fixture.store.delete(LockKind.Family.ELECTION, name);
+    fixture.runtime.advance(EngineFixture.LEASE_TIME.dividedBy(2));
+
+    assertFirstTermEnded("its lease was lost: the server no longer has the lock");
+  }
+
+  @Test
+  void loss_whileTheWorkHangs_isShownAtOnce() {
+    try (LeaderWork hanging = new LeaderWork()) {
+      client.election(name).lead(hanging);
+      hanging.awaitTerm(1);
+
+      fixture.store.delete(LockKind.Family.ELECTION, name);
+      fixture.runtime.advance(EngineFixture.LEASE_TIME.dividedBy(2));
+
+      assertFirstTermEnded("its lease was lost: the server no longer has the lock");
+      assertThat(gauges()).containsExactly(0.0);
+    }
+  }
+
+  @Test
+  void stopOfTheApplication_isTheReason() {
+    elected(Method.LEAD);
+
+    ClientShutdown.of(client).orElseThrow().leaders().pause(List.of()).join();
+
+    assertFirstTermEnded("the application is stopping");
+  }
+
+  @Test
+  void workThatReturns_isTheReason() {
+    client.election(name).lead(term -> {});
+
+    assertFirstTermEnded("the work returned");
+  }
+
+  @Test
+  void workThatThrows_isTheReason() {
+    try (ExpectedErrors unused = ExpectedErrors.with(name)) {
+      Candidacy leader =
+          client
+              .election(name)
+              .lead(
+                  term -> {
+                    throw new IllegalStateException("thrown by the work");
+                  });
+
+      assertFirstTermEnded("the work failed");
+      leader.resign();
+    }
+  }
+
+  @Test
+  void outage_hasOnlyOneStackTrace() {
+    backend.inject(MemoryBackend.Fault.FAILS_PERMANENTLY);
+    join(Method.CAMPAIGN);
+
+    fixture.runtime.advance(Duration.ofMillis(2_500));
+
+    assertThat(log)
+        .filteredOn(line -> line.text.startsWith("Could not campaign"))
+        .extracting(Line::hasStackTrace)
+        .containsExactly(true, false, false);
+  }
+
+  // ---- the gauge
+
+  @ParameterizedTest
+  @EnumSource
+  void gauge_isZeroForAFollower_andOneForTheLeader(Method method) {
+    Candidacy other = fixture.other.election(name).campaign(term -> {});
+    join(method);
+    assertThat(gauges()).containsExactly(0.0);
+
+    other.resign();
+
+    await().until(() -> gauges().equals(List.of(1.0)));
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void gauge_isRemovedWhenTheClientCloses(Method method) {
+    elected(method);
+
+    client.close();
+
+    assertThat(gauges()).isEmpty();
+  }
+
+  @Test
+  void gauge_ofACampaignOnAClosedClient_isNotLeftBehind() {
+    client.close();
+
+    join(Method.CAMPAIGN);
+
+    assertThat(gauges()).isEmpty();
+  }
+
+  @Test
+  void gauge_ofTwoClientsWithOneRegistry_lastsUntilBothHaveResigned() {
+    Candidacy first = elected(Method.CAMPAIGN);
+    Candidacy second =
+        meteredClient(new MemoryBackend(fixture.store)).election(name).campaign(term -> {});
+    assertThat(gauges()).containsExactly(1.0);
+
+    first.resign();
+    assertThat(gauges()).containsExactly(1.0);
+    second.resign();
+
+    assertThat(gauges()).isEmpty();
+  }
+}
