@@ -69,6 +69,8 @@ public record JobReport(
     /** The run was due, but other code held the job's lock for too long. */
     LOCKED,
     /** Redis was unavailable for too long. */
-    UNAVAILABLE
+    UNAVAILABLE,
+    /** The job's condition is false on this instance. */
+    CONDITION_FALSE
   }
 }

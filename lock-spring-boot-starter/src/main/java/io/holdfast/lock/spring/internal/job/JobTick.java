@@ -32,6 +32,7 @@ record JobTick(
   enum Late {
     UNAVAILABLE("Redis was unavailable"),
     LOCKED("its lock was held"),
+    CONDITION("its condition was false"),
     MISSED("no instance started it in time"),
     CUT_OFF("the first attempt was cut off. It will not be repeated again");
 
@@ -141,6 +142,18 @@ record JobTick(
         Math.min(schedule.periodMillis(scheduledMillis + periodMillis()), catchUp.windowMillis())
             / 10;
     return Math.max(MIN_CHECK_MILLIS, Math.min(MAX_CHECK_MILLIS, tenth));
+  }
+
+  /** Returns the time between two evaluations of a false condition. */
+  long conditionPauseMillis() {
+    return catchUp.isOn()
+        ? checkMillis()
+        : Math.max(MIN_RETRY_MILLIS, Math.min(MAX_CHECK_MILLIS, periodMillis() / 10));
+  }
+
+  /** Returns whether the {@code catchUp} time may still be open by Redis's clock. */
+  boolean mayStillCatchUp() {
+    return catchUp.allows(scheduledMillis, clock.millis() - JobRecord.MAX_SKEW_MILLIS);
   }
 
   /** Returns for how long Redis keeps the record after this run. */

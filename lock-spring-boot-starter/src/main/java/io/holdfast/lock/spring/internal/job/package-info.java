@@ -9,11 +9,13 @@
  * JobTimer}, which marks the thread with a {@code TimerCall}. Spring calls the proxy. The lock
  * interceptor finds the mark through {@code JobCalls}, and gets its lease from the job, by way of
  * the timer. If the call is skipped, the timer schedules a follow-up call with its {@code
- * FollowUpScheduler}. The late runs that {@code CatchUp} allows are follow-up calls, too.
+ * FollowUpScheduler}. The late runs that {@code CatchUp} allows are follow-up calls, too. A {@code
+ * JobCondition} can keep an instance from making any run; {@code UnlockedJobs} applies it while
+ * locks are off.
  *
  * <p>{@code DistributedJobs} creates and checks the jobs, and {@code EarlyProxyScheduling} keeps a
- * circular reference from bypassing their locks. {@code JobReport}, {@code JobMeters} and {@code
- * JobWarnings} show them to operators.
+ * circular reference from bypassing their locks. {@code JobReport}, {@code JobMeters}, {@code
+ * JobWarnings} and {@code OutageReports} show them to operators.
  */
 @NullMarked
 package io.holdfast.lock.spring.internal.job;

@@ -235,6 +235,37 @@ class JobTimerTest extends JobFixture {
     assertThat(errors).hasSize(3).allSatisfy(error -> assertThat(error).cause().isSameAs(outage));
   }
 
+  @Test
+  void outage_withSpringsErrorHandler_isLoggedInThreeLinesAfterItsFirstPeriod(
+      CapturedOutput output) {
+    hasOwnErrorHandler = false;
+    outage = BackendException.transientFailure("no connection", new ConnectException());
+    start(RATE);
+    advanceTo(MINUTE);
+    int first = output.length();
+
+    advanceTo(4 * MINUTE);
+
+    assertThat(output.getAll().substring(0, first)).contains("ConnectException");
+    assertThat(output.getAll().substring(first).lines())
+        .hasSize(3 * 3)
+        .anyMatch(line -> line.endsWith("Lock 'job' is unavailable at Redis: no connection"));
+  }
+
+  @Test
+  void secondOutage_beginsWithAStackTraceAgain(CapturedOutput output) {
+    hasOwnErrorHandler = false;
+    start(RATE);
+
+    for (int minute = 0; minute < 6; minute++) {
+      outage =
+          minute == 2 ? null : BackendException.transientFailure("down", new ConnectException());
+      advanceTo((minute + 1) * MINUTE - 1);
+    }
+
+    assertThat(lines(output, "Caused by: java.net.ConnectException")).hasSize(2);
+  }
+
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void interval_whoseOutageWasReported_runsBeforeItsNextRegularCall(boolean isDelay) {

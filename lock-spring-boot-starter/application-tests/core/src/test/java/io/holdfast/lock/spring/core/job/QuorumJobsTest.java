@@ -17,5 +17,8 @@ class QuorumJobsTest {
   class LateRuns extends JobCatchUpTest implements VirtualJobs.OnQuorum {}
 
   @Nested
+  class Conditions extends JobConditionTest implements VirtualJobs.OnQuorum {}
+
+  @Nested
   class ScheduledTimes extends CurrentJobTest implements VirtualJobs.OnQuorum {}
 }
