@@ -284,3 +284,21 @@ tests:
       - expr: *firing
         eval_time: 10m
         exp_samples: []
+
+  - name: the alert of docs/leaders.md, with a leader, with only followers, and without a candidate
+    interval: 1m
+    input_series:
+      - series: holdfast_election_leader{job="shop",instance="a",name="poller"}
+        values: 1 0 stale
+      - series: holdfast_election_leader{job="shop",instance="b",name="poller"}
+        values: 0 0 stale
+    promql_expr_test:
+      - expr: &noLeader count(max(holdfast_election_leader{name="poller"}) == 0 or absent(holdfast_election_leader{name="poller"}))
+        eval_time: 0m
+        exp_samples: []
+      - expr: *noLeader
+        eval_time: 1m
+        exp_samples: [{labels: '{}', value: 1}]
+      - expr: *noLeader
+        eval_time: 2m
+        exp_samples: [{labels: '{}', value: 1}]

@@ -49,6 +49,7 @@ import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
 import org.springframework.scheduling.config.ScheduledTaskRegistrar;
 import org.springframework.scheduling.support.ScheduledMethodRunnable;
 import org.springframework.scheduling.support.SimpleTriggerContext;
+import org.springframework.stereotype.Component;
 import org.springframework.transaction.annotation.Transactional;
 
 /** Takes the advice of docs/jobs.md through the ways in which a lock can fail. */
@@ -105,6 +106,29 @@ class JobSamplesIT {
 
     @Scheduled(cron = "0 0 3 * * *", zone = "UTC")
     @DistributedJob(name = "nightly-report", maxHold = "2h")
+    public void report() {
+      reports.send();
+    }
+  }
+
+  @Component("deployment")
+  public static class Deployment {
+    private volatile boolean isLive;
+
+    public boolean isLive() {
+      return isLive;
+    }
+  }
+
+  static class NightlyIfLive {
+    @Autowired Reports reports;
+
+    @Scheduled(cron = "0 0 3 * * *", zone = "UTC")
+    @DistributedJob(
+        name = "nightly-report",
+        maxHold = "2h",
+        catchUp = "6h",
+        condition = "@deployment.live")
     public void report() {
       reports.send();
     }
@@ -278,6 +302,18 @@ class JobSamplesIT {
 
     instances.assertOutcome(
         instance -> instance.getBean(ManualScheduler.class).call.accept(time), outcome);
+  }
+
+  @Test
+  void nightlyJob_withACondition_runsOnTheLiveInstanceAlthoughTheStandbyComesFirst() {
+    start(NightlyIfLive.class, Deployment.class);
+    instances.second().getBean(Deployment.class).isLive = true;
+
+    lastNight(instances.first());
+    assertThat(instances.runs()).isZero();
+    lastNight(instances.second());
+
+    assertThat(instances.runs()).isOne();
   }
 
   @Test
