@@ -2,6 +2,7 @@ package io.holdfast.lock.spring.libraries;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.langchain4j.service.TokenStream;
 import io.grpc.stub.StreamObserver;
 import io.holdfast.lock.spring.DistributedLock;
 import io.holdfast.lock.spring.core.LockFixture;
@@ -48,6 +49,11 @@ class UnsupportedResultTest extends LockFixture {
     }
 
     @DistributedLock("a")
+    public TokenStream chat() {
+      throw new UnsupportedOperationException();
+    }
+
+    @DistributedLock("a")
     public StreamObserver<String> upload(StreamObserver<String> responses) {
       return responses;
     }
@@ -76,6 +82,7 @@ class UnsupportedResultTest extends LockFixture {
         "scala: it returns scala.concurrent.Future",
         "inAList: it returns scala.concurrent.Future",
         "inAStage: it returns scala.concurrent.Future",
+        "chat: it returns dev.langchain4j.service.TokenStream",
         "launched: it returns kotlinx.coroutines.Job"
       })
   void declaredType_causesAWarningAtStartup(String problem, CapturedOutput log) {
