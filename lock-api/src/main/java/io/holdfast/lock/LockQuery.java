@@ -1,5 +1,6 @@
 package io.holdfast.lock;
 
+import io.holdfast.lock.internal.Durations;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
@@ -42,9 +43,7 @@ public record LockQuery(
     if (limit < 1 || limit > MAX_LIMIT) {
       throw new IllegalArgumentException("limit must be 1..%s, was %s".formatted(MAX_LIMIT, limit));
     }
-    if (scanTimeout.isNegative() || scanTimeout.compareTo(MAX_SCAN_TIMEOUT) > 0) {
-      throw new IllegalArgumentException("scanTimeout must be 0..1h, was " + scanTimeout);
-    }
+    Durations.requireWithin("scanTimeout", scanTimeout, Duration.ZERO, MAX_SCAN_TIMEOUT);
   }
 
   private static void requireShort(String parameter, String value) {

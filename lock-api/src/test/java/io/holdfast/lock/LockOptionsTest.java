@@ -3,6 +3,7 @@ package io.holdfast.lock;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.holdfast.lock.internal.Durations;
 import java.time.Duration;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
@@ -59,8 +60,10 @@ class LockOptionsTest {
   @ParameterizedTest
   @ValueSource(strings = {"PT0S", "PT-1S", "PT0.009S", "PT24H0.001S", "PT999999999H"})
   void leaseTime_outOfRange_throws(Duration duration) {
-    assertRejected(b -> b.leaseTime(duration), "leaseTime must be PT0.01S..PT24H, was " + duration);
-    assertRejected(b -> b.fixedLease(duration), "leaseTime must be PT0.01S..PT24H");
+    assertRejected(
+        b -> b.leaseTime(duration),
+        "leaseTime must be 10 ms to 24 h, was " + Durations.exact(duration));
+    assertRejected(b -> b.fixedLease(duration), "leaseTime must be 10 ms to 24 h");
   }
 
   @ParameterizedTest
@@ -72,13 +75,17 @@ class LockOptionsTest {
   @ParameterizedTest
   @ValueSource(strings = {"PT-0.001S", "PT8760H0.001S"})
   void waitTime_outOfRange_throws(Duration duration) {
-    assertRejected(b -> b.waitTime(duration), "waitTime must be PT0S..PT8760H, was " + duration);
+    assertRejected(
+        b -> b.waitTime(duration),
+        "waitTime must be 0 ms to 365 d, was " + Durations.exact(duration));
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"PT0S", "PT8760H0.001S"})
   void maxHold_outOfRange_throws(Duration duration) {
-    assertRejected(b -> b.maxHold(duration), "maxHold must be PT0.01S..PT8760H, was " + duration);
+    assertRejected(
+        b -> b.maxHold(duration),
+        "maxHold must be 10 ms to 365 d, was " + Durations.exact(duration));
   }
 
   private static void assertRejected(Consumer<LockOptions.Builder> setter, String message) {

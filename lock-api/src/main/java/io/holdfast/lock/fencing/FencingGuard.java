@@ -1,6 +1,7 @@
 package io.holdfast.lock.fencing;
 
 import io.holdfast.lock.Lease;
+import io.holdfast.lock.internal.Durations;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLTransactionRollbackException;
@@ -101,9 +102,7 @@ public final class FencingGuard {
    * @throws IllegalArgumentException if the timeout is out of range
    */
   public FencingGuard withTimeout(Duration timeout) {
-    if (timeout.compareTo(Duration.ofSeconds(1)) < 0 || timeout.compareTo(Duration.ofDays(1)) > 0) {
-      throw new IllegalArgumentException("timeout must be PT1S..PT24H, was " + timeout);
-    }
+    Durations.requireWithin("timeout", timeout, Duration.ofSeconds(1), Duration.ofDays(1));
     return new FencingGuard(table, (int) timeout.plusNanos(999_999_999).toSeconds());
   }
 

@@ -70,6 +70,20 @@ public final class Durations {
     return text.toString();
   }
 
+  /**
+   * Returns the value of a parameter if it is within the limits, which are inclusive.
+   *
+   * @throws IllegalArgumentException otherwise; the message names parameter, limits and value
+   */
+  public static Duration requireWithin(
+      String parameter, Duration value, Duration min, Duration max) {
+    if (value.compareTo(min) < 0 || value.compareTo(max) > 0) {
+      throw new IllegalArgumentException(
+          "%s must be %s to %s, was %s".formatted(parameter, exact(min), exact(max), exact(value)));
+    }
+    return value;
+  }
+
   /** Negates a negative duration. The most negative duration has no positive counterpart. */
   private static Duration magnitude(Duration negative) {
     return negative.getSeconds() == Long.MIN_VALUE

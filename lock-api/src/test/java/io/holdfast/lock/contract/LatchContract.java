@@ -148,9 +148,9 @@ public abstract class LatchContract extends ContractKit {
         .hasMessage("count must be 1 or more, was 0");
     assertThatThrownBy(() -> client().latch(name, 1, Duration.ZERO))
         .isInstanceOf(IllegalArgumentException.class)
-        .hasMessageStartingWith("keptFor must be PT1S..");
+        .hasMessageStartingWith("keptFor must be 1 s to ");
     assertThatThrownBy(() -> client().latch(name, 1, Duration.ofDays(366)))
-        .hasMessageStartingWith("keptFor must be PT1S..");
+        .hasMessageStartingWith("keptFor must be 1 s to ");
     assertThatThrownBy(() -> latch.countDown("x".repeat(129)))
         .hasMessage("party must be 1..128 characters, was 129");
     assertThatThrownBy(() -> latch.countDown(""))

@@ -8,6 +8,7 @@ import io.holdfast.lock.Lease;
 import io.holdfast.lock.LockOptions;
 import io.holdfast.lock.engine.DefaultLockClient;
 import io.holdfast.lock.engine.ScriptedBackend;
+import io.holdfast.lock.internal.Durations;
 import io.holdfast.lock.spi.AcquireReply.Granted;
 import io.holdfast.lock.testkit.DefaultLocale;
 import io.holdfast.lock.testkit.VirtualRuntime;
@@ -41,7 +42,7 @@ class FencingGuardTest extends FencingGuardContract implements OutdatedSnapshotC
   void timeout_outOfRange_throws(Duration timeout) {
     assertThatThrownBy(() -> FencingGuard.create().withTimeout(timeout))
         .isInstanceOf(IllegalArgumentException.class)
-        .hasMessage("timeout must be PT1S..PT24H, was " + timeout);
+        .hasMessage("timeout must be 1 s to 24 h, was " + Durations.exact(timeout));
   }
 
   @ParameterizedTest

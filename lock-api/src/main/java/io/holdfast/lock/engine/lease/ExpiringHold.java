@@ -5,6 +5,7 @@ import io.holdfast.lock.LockOptions;
 import io.holdfast.lock.LockUnavailableException;
 import io.holdfast.lock.ReleaseResult;
 import io.holdfast.lock.engine.runtime.Engine;
+import io.holdfast.lock.internal.Durations;
 import io.holdfast.lock.spi.BackendException;
 import java.time.Duration;
 import java.util.List;
@@ -74,7 +75,8 @@ public final class ExpiringHold {
       throw new LockUnavailableException(
           lease.lockName(),
           engine.backend.description(),
-          BackendException.transientFailure("the hold for " + time + " was not confirmed", null));
+          BackendException.transientFailure(
+              "the hold for " + Durations.rounded(time) + " was not confirmed", null));
     }
   }
 }

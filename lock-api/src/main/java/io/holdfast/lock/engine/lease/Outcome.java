@@ -1,6 +1,7 @@
 package io.holdfast.lock.engine.lease;
 
 import io.holdfast.lock.LockContention;
+import io.holdfast.lock.internal.Durations;
 import io.holdfast.lock.spi.AcquireReply;
 import io.holdfast.lock.spi.BackendException;
 import io.holdfast.lock.spi.LockEvents;
@@ -69,8 +70,8 @@ public sealed interface Outcome {
   /** The backend could not be reached or rejected the request. */
   record Unavailable(Throwable cause) implements Outcome {
     static Unavailable withoutReply(Duration waited) {
-      Duration rounded = Duration.ofMillis(waited.toMillis());
-      return new Unavailable(BackendException.transientFailure("no reply within " + rounded, null));
+      return new Unavailable(
+          BackendException.transientFailure("no reply within " + Durations.rounded(waited), null));
     }
 
     /** Returns the outcome of an acquisition that a shutdown refuses. */

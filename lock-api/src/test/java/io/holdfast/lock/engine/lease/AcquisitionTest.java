@@ -148,7 +148,7 @@ class AcquisitionTest {
 
     fixture.runtime.advance(Duration.ofSeconds(10));
 
-    assertUnavailable(waiter, "no reply within PT10S");
+    assertUnavailable(waiter, "no reply within 10 s");
   }
 
   /** For example, the first request of a JVM can take longer than the wait time. */
@@ -173,7 +173,7 @@ class AcquisitionTest {
 
     fixture.runtime.advance(fixture.backend.requestTimeout());
 
-    assertUnavailable(shortWait, "no reply within PT0.2S");
+    assertUnavailable(shortWait, "no reply within 200 ms");
   }
 
   @Test

@@ -13,6 +13,7 @@ import io.holdfast.lock.LockUnavailableException;
 import io.holdfast.lock.ReleaseResult;
 import io.holdfast.lock.engine.DefaultLockClient;
 import io.holdfast.lock.engine.EngineFixture;
+import io.holdfast.lock.internal.Durations;
 import io.holdfast.lock.spi.LockBackend;
 import io.holdfast.lock.spi.Renewal;
 import io.holdfast.lock.testkit.MemoryBackend;
@@ -342,7 +343,7 @@ class LeaseRenewalTest {
 
     assertThatThrownBy(() -> lease.renewAsync(leaseTime))
         .isInstanceOf(IllegalArgumentException.class)
-        .hasMessage("leaseTime must be PT0.01S..PT24H, was " + leaseTime);
+        .hasMessage("leaseTime must be 10 ms to 24 h, was " + Durations.exact(leaseTime));
     assertThat(lease.isHeld()).isTrue();
   }
 

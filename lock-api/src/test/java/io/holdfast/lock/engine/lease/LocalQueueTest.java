@@ -75,7 +75,7 @@ class LocalQueueTest {
 
     assertThatThrownBy(second::join)
         .hasCauseInstanceOf(LockUnavailableException.class)
-        .hasMessageContaining("no reply within PT5S");
+        .hasMessageContaining("no reply within 5 s");
   }
 
   /**

@@ -73,7 +73,7 @@ class AsyncAcquisitionTest {
   void tryAcquireAsync_withAnInvalidWaitTime_throws() {
     assertThatThrownBy(() -> fixture.client.lock(NAME).tryAcquireAsync(Duration.ofDays(366)))
         .isInstanceOf(IllegalArgumentException.class)
-        .hasMessage("waitTime must be PT0S..PT8760H, was PT8784H");
+        .hasMessage("waitTime must be 0 ms to 365 d, was 366 d");
   }
 
   @Test

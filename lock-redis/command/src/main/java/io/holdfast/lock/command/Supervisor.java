@@ -1,6 +1,7 @@
 package io.holdfast.lock.command;
 
 import io.holdfast.lock.Lease;
+import io.holdfast.lock.internal.Durations;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -142,7 +143,7 @@ final class Supervisor implements AutoCloseable {
         isLost
             ? "The lock is lost: stopping " + name
             : "The lock cannot be renewed and ends in %s: stopping %s"
-                .formatted(Text.duration(grace), name));
+                .formatted(Durations.rounded(grace), name));
     stop(false);
     return CommandException.LOST;
   }

@@ -1,5 +1,6 @@
 package io.holdfast.lock.redis.internal.connection;
 
+import io.holdfast.lock.internal.Durations;
 import io.holdfast.lock.spi.BackendException;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicReference;
@@ -50,9 +51,9 @@ final class RefusalLog {
         && nanoTime.getAsLong() - period.latest() > OVER_AFTER.toNanos()
         && current.compareAndSet(period, null)) {
       LOG.info(
-          "{} accepts requests again after {} ms",
+          "{} accepts requests again after {}",
           server,
-          (period.latest() - period.first()) / 1_000_000);
+          Durations.rounded(Duration.ofNanos(period.latest() - period.first())));
     }
   }
 }

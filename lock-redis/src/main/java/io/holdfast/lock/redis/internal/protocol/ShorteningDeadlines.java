@@ -2,6 +2,7 @@ package io.holdfast.lock.redis.internal.protocol;
 
 import io.holdfast.lock.engine.runtime.Cleanup;
 import io.holdfast.lock.engine.runtime.RateLimit;
+import io.holdfast.lock.internal.Durations;
 import io.holdfast.lock.redis.internal.script.RedisKeys;
 import io.holdfast.lock.redis.internal.script.ScriptExecutor;
 import io.holdfast.lock.redis.internal.script.Scripts;
@@ -105,7 +106,7 @@ final class ShorteningDeadlines {
               + " previous time",
           redis.address(),
           renewal.key().lockName(),
-          renewal.leaseTime());
+          Durations.exact(renewal.leaseTime()));
     }
   }
 

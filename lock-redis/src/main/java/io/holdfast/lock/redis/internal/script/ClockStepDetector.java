@@ -1,5 +1,7 @@
 package io.holdfast.lock.redis.internal.script;
 
+import io.holdfast.lock.internal.Durations;
+import java.time.Duration;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -85,18 +87,19 @@ public final class ClockStepDetector {
   private void logCause(Sample before, Sample sample, long step) {
     long passedNanos = sample.receivedAt - before.receivedAt;
     long ownStep = (sample.wallMillis - before.wallMillis) * 1_000_000 - passedNanos;
+    String stepText = Durations.rounded(Duration.ofNanos(step));
     if (step > 0 && Math.abs(ownStep - step) < STEP_NANOS) {
       LOG.warn(
-          "This machine was suspended for about {} ms. Its leases on {} may have expired in the"
+          "This machine was suspended for about {}. Its leases on {} may have expired in the"
               + " meantime and are verified now",
-          step / 1_000_000,
+          stepText,
           server);
     } else {
       LOG.warn(
-          "The clock of {} jumped by {} ms, so locks may expire early or late. Configure NTP to"
+          "The clock of {} jumped by {}, so locks may expire early or late. Configure NTP to"
               + " slew the clock instead of stepping it (chrony, or ntpd -x)",
           server,
-          step / 1_000_000);
+          stepText);
     }
   }
 }

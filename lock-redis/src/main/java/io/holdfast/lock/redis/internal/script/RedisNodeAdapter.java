@@ -1,6 +1,7 @@
 package io.holdfast.lock.redis.internal.script;
 
 import io.holdfast.lock.engine.runtime.Stages;
+import io.holdfast.lock.internal.Durations;
 import io.holdfast.lock.redis.RedisNode;
 import io.holdfast.lock.redis.RedisScript;
 import io.holdfast.lock.spi.BackendException;
@@ -78,7 +79,8 @@ public final class RedisNodeAdapter implements ScriptExecutor, Inbox {
             requestTimeout,
             () ->
                 answer.completeExceptionally(
-                    BackendException.transientFailure("no reply within " + requestTimeout, null)));
+                    BackendException.transientFailure(
+                        "no reply within " + Durations.exact(requestTimeout), null)));
     node.run(script, keys, args)
         .whenComplete(
             (numbers, failure) -> {

@@ -31,7 +31,7 @@ class RefusalLogTest {
       assertThat(log.soFar())
           .containsExactly(
               "The server rejects requests: memory is full",
-              "redis://a accepts requests again after 60000 ms");
+              "redis://a accepts requests again after 1 min");
     }
   }
 }

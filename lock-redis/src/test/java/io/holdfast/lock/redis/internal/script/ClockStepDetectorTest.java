@@ -52,12 +52,12 @@ class ClockStepDetectorTest {
 
   @Test
   void suspendedMachine_isNamedAsTheCause() {
-    assertThat(warningAfter(60_000)).contains("This machine was suspended for about 60000 ms");
+    assertThat(warningAfter(60_000)).contains("This machine was suspended for about 1 min");
   }
 
   @Test
   void serverWhoseClockIsSet_isNamedAsTheCause() {
-    assertThat(warningAfter(0)).contains("The clock of redis://a jumped by 60000 ms", "NTP");
+    assertThat(warningAfter(0)).contains("The clock of redis://a jumped by 1 min", "NTP");
   }
 
   /** Returns the warning if the server's clock is 60 s ahead after one second. */
