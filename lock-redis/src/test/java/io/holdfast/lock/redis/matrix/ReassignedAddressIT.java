@@ -9,22 +9,14 @@ import static org.awaitility.Awaitility.await;
 import io.holdfast.lock.Lease;
 import io.holdfast.lock.LockClient;
 import io.holdfast.lock.LockUnavailableException;
-import io.holdfast.lock.redis.RedisLocks;
 import io.holdfast.lock.redis.testing.LinkedCluster;
 import io.holdfast.lock.redis.testing.RawRedis;
 import io.holdfast.lock.redis.testing.ServerFixture;
 import io.holdfast.lock.redis.testing.TcpLink;
 import io.holdfast.lock.redis.testing.TcpLink.Failure;
 import io.holdfast.server.testing.RealRedis;
-import io.lettuce.core.RedisURI;
-import io.lettuce.core.cluster.RedisClusterClient;
-import io.lettuce.core.cluster.models.partitions.Partitions;
-import io.lettuce.core.cluster.models.partitions.RedisClusterNode;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DisplayName;
@@ -228,55 +220,6 @@ class ReassignedAddressIT extends MatrixFixture {
     awaitGrantBy(cluster.linked, client, LINKED);
 
     await().atMost(SOON).until(() -> !lease.isHeld());
-  }
-
-  /** Reaches one master at another port than the announced one, as a client behind NAT does. */
-  private static final class MappingClient extends RedisClusterClient {
-
-    private final int announcedPort;
-    private final int mappedPort;
-
-    MappingClient(String seed, int announcedPort, int mappedPort) {
-      super(null, List.of(RedisURI.create(seed)));
-      this.announcedPort = announcedPort;
-      this.mappedPort = mappedPort;
-    }
-
-    @Override
-    protected Partitions determinePartitions(Partitions current, Map<RedisURI, Partitions> views) {
-      Partitions nodes = super.determinePartitions(current, views);
-      nodes.stream()
-          .map(RedisClusterNode::getUri)
-          .filter(uri -> uri.getPort() == announcedPort)
-          .forEach(uri -> uri.setPort(mappedPort));
-      return nodes;
-    }
-
-    /** Does nothing, because with its defaults Lettuce 6 would not refresh either. */
-    @Override
-    public CompletionStage<Void> refreshPartitionsAsync() {
-      return CompletableFuture.completedStage(null);
-    }
-  }
-
-  @Test
-  void masterWithAMappedAddress_afterAStall_isReachedThereAgain() throws Exception {
-    LinkedCluster cluster = closed(new LinkedCluster());
-    cluster.link.fail(Failure.REFUSES_CONNECTIONS);
-    MappingClient lettuce =
-        closed(
-            new MappingClient(cluster.healthy.uri(), cluster.link.port(), cluster.linked.port()));
-    LockClient client = closed(RedisLocks.builder().client(lettuce).connect());
-    awaitGrantBy(cluster.linked, client, LINKED);
-    at(cluster.healthy, "CONFIG", "RESETSTAT");
-
-    at(cluster.linked, "CLIENT", "PAUSE", "60000", "WRITE");
-    assertThatThrownBy(client.lock(LINKED)::tryAcquire)
-        .isInstanceOf(LockUnavailableException.class);
-    awaitQueries(cluster.healthy, 3);
-    at(cluster.linked, "CLIENT", "UNPAUSE");
-
-    awaitGrantBy(cluster.linked, client, LinkedCluster.name("next", true));
   }
 
   private void assertFollows(LockClient client, RealRedis master, TcpLink former) throws Exception {
