@@ -99,7 +99,8 @@ class ChaosIT {
 
     SplittableRandom random = new SplittableRandom(42);
     int faults = 0;
-    while (acquired.get() < ACQUISITIONS && violations.isEmpty()) {
+    // A worker ends after the last acquisition, after a violation, or with an exception.
+    while (workers.stream().noneMatch(Future::isDone)) {
       injectFault(faults % 5, random.nextInt(5));
       await()
           .atMost(Duration.ofSeconds(30))

@@ -1,6 +1,7 @@
 package io.holdfast.examples.failoverlab;
 
 import io.holdfast.examples.launch.RedisProcess;
+import io.holdfast.examples.launch.WorkerThreads;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -28,6 +29,7 @@ final class Contest implements AutoCloseable {
 
   private final List<Held> history = new CopyOnWriteArrayList<>();
   private final List<Peer> peers = new CopyOnWriteArrayList<>();
+  private final WorkerThreads threads = new WorkerThreads();
   private volatile boolean over;
   private volatile @Nullable RedisProcess newMaster;
   private volatile long findableAt;
@@ -48,9 +50,7 @@ final class Contest implements AutoCloseable {
   }
 
   private void enter(Supplier<Peer> peer, boolean recovers) {
-    Thread client = new Thread(() -> play(connect(peer), recovers), recovers ? "first" : "fresh");
-    client.setDaemon(true);
-    client.start();
+    threads.start(recovers ? "first" : "fresh", () -> play(connect(peer), recovers));
   }
 
   private Peer connect(Supplier<Peer> peer) {
@@ -113,6 +113,7 @@ final class Contest implements AutoCloseable {
       pause(PAUSE_MILLIS);
     }
     over = true;
+    threads.requireNoFailure();
     return outcome();
   }
 

@@ -1,6 +1,7 @@
 package io.holdfast.examples.jobslab;
 
 import io.holdfast.examples.launch.RedisProcess;
+import io.holdfast.examples.launch.WorkerThreads;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.io.UncheckedIOException;
@@ -29,6 +30,7 @@ final class Lab implements AutoCloseable {
 
   private final RedisProcess redis = RedisProcess.start();
   private final List<Process> instances = new ArrayList<>();
+  private final WorkerThreads readers = new WorkerThreads();
   private final Semaphore ready = new Semaphore(0);
   private final Map<String, List<Runs.Run>> runs = new ConcurrentHashMap<>();
   private final PrintStream progress;
@@ -60,6 +62,7 @@ final class Lab implements AutoCloseable {
           time.toSeconds(),
           isKilled ? "killing" : "stopping",
           index + 1);
+      requireLiveInstances();
       stop(instances.get(index), isKilled);
       instances.set(index, start(SKEWS.get(index)));
       awaitReady(1); // On a slow machine, too, two instances are always up.
@@ -68,6 +71,7 @@ final class Lab implements AutoCloseable {
     TimeUnit.NANOSECONDS.sleep(end - System.nanoTime());
     progress.printf("Waiting %s s for the instance whose clock is late.%n", MARGIN.toSeconds());
     TimeUnit.NANOSECONDS.sleep(MARGIN.toNanos());
+    requireLiveInstances();
     // A cron run counts for its scheduled time, which a wrong clock reaches earlier or later.
     Predicate<Runs.Run> scheduledWithin =
         run ->
@@ -81,6 +85,14 @@ final class Lab implements AutoCloseable {
           counted.put(job, new Runs(all.stream().filter(within).toList()));
         });
     return counted;
+  }
+
+  /** Without the other instances, no job could run twice. */
+  private void requireLiveInstances() {
+    readers.requireNoFailure();
+    if (!instances.stream().allMatch(Process::isAlive)) {
+      throw new IllegalStateException("an instance has died");
+    }
   }
 
   private void awaitReady(int count) throws InterruptedException {
@@ -98,9 +110,7 @@ final class Lab implements AutoCloseable {
     command.environment().put("FAKETIME_FORCE_MONOTONIC_FIX", "0");
     try {
       Process process = command.redirectErrorStream(true).start();
-      Thread reader = new Thread(() -> read(process), "instance" + skew);
-      reader.setDaemon(true);
-      reader.start();
+      readers.start("instance" + skew, () -> read(process));
       return process;
     } catch (IOException e) {
       throw new UncheckedIOException("faketime does not start: " + e.getMessage(), e);

@@ -140,6 +140,9 @@ final class MissedRunLab implements AutoCloseable {
     print("Waiting for late runs.");
     await("completed " + Variant.REPEAT);
     TimeUnit.SECONDS.sleep(STEP_SECONDS);
+    if (!instances.get(instances.size() - 1).isAlive()) {
+      throw new IllegalStateException("the instance died while its runs were counted");
+    }
     return Stream.of(Variant.values())
         .map(variant -> Collections.frequency(lines, "completed " + variant))
         .toList();

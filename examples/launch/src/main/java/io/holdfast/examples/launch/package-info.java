@@ -1,4 +1,4 @@
-/** Command line options, exit statuses and server processes that examples share. */
+/** Command line options, exit statuses, threads and server processes that examples share. */
 @NullMarked
 package io.holdfast.examples.launch;
 

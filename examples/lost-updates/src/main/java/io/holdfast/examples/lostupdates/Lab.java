@@ -97,6 +97,7 @@ final class Lab implements AutoCloseable {
       restoreRedissonCounters();
       Thread.sleep(RECOVERY.toMillis() + random.nextInt(1_000));
       restoreRedissonCounters();
+      requireLiveWorkers();
     }
     return results(start, Instant.now());
   }
@@ -104,11 +105,18 @@ final class Lab implements AutoCloseable {
   private void awaitFirstTransfers() throws SQLException, InterruptedException {
     long deadline = System.nanoTime() + START.toNanos();
     while (!haveAllBegun()) {
-      if (System.nanoTime() - deadline > 0
-          || workers.stream().anyMatch(worker -> !worker.process().isAlive())) {
+      requireLiveWorkers();
+      if (System.nanoTime() - deadline > 0) {
         throw new IllegalStateException("the processes make no transfers");
       }
       Thread.sleep(1_000);
+    }
+  }
+
+  /** A single process would have no rival, and so could lose no update. */
+  private void requireLiveWorkers() {
+    if (workers.stream().anyMatch(worker -> !worker.process().isAlive())) {
+      throw new IllegalStateException("a worker process has died");
     }
   }
 

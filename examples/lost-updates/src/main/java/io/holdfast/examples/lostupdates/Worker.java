@@ -64,9 +64,15 @@ final class Worker {
     try {
       run(args);
     } catch (IOException | RuntimeException e) {
-      System.err.println(args[0] + " has failed: " + e);
+      fail(args[0], e);
     }
     Runtime.getRuntime().halt(0); // Even if a library still waits for its lock.
+  }
+
+  /** Ends the process, because the lab would not notice the end of a single thread. */
+  private static void fail(String process, Throwable cause) {
+    System.err.println(process + " has failed: " + cause);
+    Runtime.getRuntime().halt(1);
   }
 
   private static void run(String[] args) throws IOException {
@@ -86,7 +92,9 @@ final class Worker {
     for (String name : args[3].split(",", -1)) {
       Setup setup = Setup.valueOf(name);
       Protection protection = worker.protection(setup);
-      new Thread(() -> worker.repeat(setup, protection), name).start();
+      Thread thread = new Thread(() -> worker.repeat(setup, protection), name);
+      thread.setUncaughtExceptionHandler((dead, cause) -> fail(args[0], cause));
+      thread.start();
     }
     BufferedReader input =
         new BufferedReader(new InputStreamReader(System.in, StandardCharsets.US_ASCII));

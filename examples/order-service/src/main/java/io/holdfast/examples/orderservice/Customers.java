@@ -1,12 +1,12 @@
 package io.holdfast.examples.orderservice;
 
+import io.holdfast.examples.launch.WorkerThreads;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -29,7 +29,7 @@ final class Customers {
   private final List<URI> services;
   private final Duration pause;
   private final boolean deliveries;
-  private final List<Thread> threads = new ArrayList<>();
+  private final WorkerThreads threads = new WorkerThreads();
   private final AtomicInteger sold = new AtomicInteger();
   private final AtomicInteger failed = new AtomicInteger();
   private volatile boolean stopped;
@@ -51,10 +51,7 @@ final class Customers {
   void start(int count) {
     for (int i = 0; i < count; i++) {
       Random choice = new Random(i);
-      Thread thread = new Thread(() -> buy(choice), "customer-" + (i + 1));
-      thread.setDaemon(true);
-      threads.add(thread);
-      thread.start();
+      threads.start("customer-" + (i + 1), () -> buy(choice));
     }
   }
 
@@ -111,8 +108,6 @@ final class Customers {
   /** Stops the customers, and waits for their pending requests. */
   void stop() throws InterruptedException {
     stopped = true;
-    for (Thread thread : threads) {
-      thread.join(RESPONSE_TIMEOUT.toMillis());
-    }
+    threads.join(RESPONSE_TIMEOUT);
   }
 }

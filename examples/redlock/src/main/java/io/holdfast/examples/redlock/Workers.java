@@ -1,5 +1,6 @@
 package io.holdfast.examples.redlock;
 
+import io.holdfast.examples.launch.WorkerThreads;
 import io.holdfast.lock.Lease;
 import io.holdfast.lock.LockException;
 import io.holdfast.lock.LockOptions;
@@ -22,7 +23,7 @@ final class Workers implements AutoCloseable {
   private static final long WORK_NANOS = 2_000_000;
 
   private final List<RedLockClient> clients = new ArrayList<>();
-  private final List<Thread> threads = new ArrayList<>();
+  private final WorkerThreads threads = new WorkerThreads();
   private final Failures failures = new Failures();
   private final OverlapDetector detector;
   private volatile boolean ending;
@@ -42,10 +43,9 @@ final class Workers implements AutoCloseable {
   }
 
   void begin() {
-    for (RedLockClient client : clients) {
-      Thread thread = new Thread(() -> work(client), "worker-" + threads.size());
-      threads.add(thread);
-      thread.start();
+    for (int i = 0; i < clients.size(); i++) {
+      RedLockClient client = clients.get(i);
+      threads.start("worker-" + i, () -> work(client));
     }
   }
 
@@ -57,7 +57,7 @@ final class Workers implements AutoCloseable {
         detector.releasing(lease);
       } catch (LockException e) {
         failures.add(e);
-      } catch (InterruptedException | IllegalStateException e) {
+      } catch (InterruptedException e) {
         return; // The demo has ended.
       }
     }
@@ -72,18 +72,16 @@ final class Workers implements AutoCloseable {
     return clients.get(0).status();
   }
 
-  /** Stops the workers after their current work. */
+  /** Stops the workers after their current work. Fails if a worker has died. */
   void end() throws InterruptedException {
     ending = true;
-    for (Thread thread : threads) {
-      thread.join(WAIT.toMillis());
-    }
+    threads.join(WAIT);
   }
 
   @Override
   public void close() {
     ending = true;
-    threads.forEach(Thread::interrupt);
+    threads.interrupt();
     clients.forEach(RedLockClient::close);
   }
 }

@@ -36,6 +36,19 @@ final class SimulatedProcess implements ClientRuntime, TimeSource {
     }
   }
 
+  /** Runs the callback of a future, and ends the lab if it throws. The future would hide that. */
+  void failOnException(Runnable callback) {
+    try {
+      callback.run();
+    } catch (RuntimeException | Error e) {
+      host.after(
+          Duration.ZERO,
+          () -> {
+            throw e;
+          });
+    }
+  }
+
   /** Pauses the process. */
   void pause(Duration length) {
     paused = true;

@@ -74,6 +74,10 @@ final class Simulation {
   static History play(LockSetup setup, Scenario scenario, long seed) {
     Simulation simulation = new Simulation(setup, scenario, seed);
     simulation.network.advance(LENGTH);
+    if (!simulation.ann.wasGranted() && !simulation.bob.wasGranted()) {
+      // A lock that never works would otherwise count as exclusive.
+      throw new IllegalStateException("%s granted no lock in %s".formatted(setup, scenario));
+    }
     simulation.history.close();
     return simulation.history;
   }

@@ -38,7 +38,11 @@ final class Worker {
   }
 
   void acquire() {
-    contender.acquire(this::begin);
+    contender.acquire(lock -> process.failOnException(() -> begin(lock)));
+  }
+
+  boolean wasGranted() {
+    return grant > 0;
   }
 
   /** Pauses the process between its next check of the lease and the write that follows. */

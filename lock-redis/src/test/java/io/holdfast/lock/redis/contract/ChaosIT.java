@@ -102,6 +102,7 @@ class ChaosIT {
     System.out.printf(
         "%d leases in %s; acquisitions %s; longest wait %d ms; %s%n",
         history.size(), TIME, endings, longest / 1_000_000, faults);
+    assertThat(all).describedAs("processes").noneMatch(ChaosProcess::hasCrashed);
     assertThat(history.violations()).isEmpty();
     assertThat(endings.get("served")).isGreaterThan(100);
     assertThat(Duration.ofNanos(longest)).isLessThan(ChaosWorker.WAIT.plus(MARGIN));

@@ -14,6 +14,8 @@ import java.util.concurrent.TimeUnit;
 /** A running {@link ChaosWorker} and the events that it has reported. */
 final class ChaosProcess {
 
+  private static final int STATUS_AFTER_KILL = 128 + 9;
+
   private final Process process;
   private final Thread listener = new Thread(this::listen);
   // Written only by the listener thread, and read after it has ended.
@@ -44,7 +46,7 @@ final class ChaosProcess {
                   uri,
                   Long.toString(seed),
                   name)
-              .redirectError(ProcessBuilder.Redirect.DISCARD)
+              .redirectError(ProcessBuilder.Redirect.INHERIT)
               .start();
       ChaosProcess started = new ChaosProcess(process, history);
       started.listener.start();
@@ -123,6 +125,11 @@ final class ChaosProcess {
     boolean ended = process.waitFor(60, TimeUnit.SECONDS);
     kill();
     return ended && pendingSince.isEmpty();
+  }
+
+  /** Returns whether the process failed by itself. Call it after the end of the process. */
+  boolean hasCrashed() {
+    return process.exitValue() != 0 && process.exitValue() != STATUS_AFTER_KILL;
   }
 
   private void awaitListener() {

@@ -8,6 +8,7 @@ import io.holdfast.lock.LockTimeoutException;
 import io.holdfast.lock.LockUnavailableException;
 import io.holdfast.lock.history.LeaseRecorder;
 import io.holdfast.lock.redis.RedisLocks;
+import io.holdfast.lock.spi.BackendException;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintStream;
@@ -33,6 +34,7 @@ final class ChaosWorker {
   private static final int THREADS = 4;
   private static final int MAX_CHECKS = 5;
   private static final long CHECK_INTERVAL_NANOS = 1_000_000;
+  private static final long RECONNECT_DELAY_NANOS = 100_000_000;
 
   private final LockClient client;
   private final String name;
@@ -51,7 +53,12 @@ final class ChaosWorker {
    */
   public static void main(String[] args) throws IOException, InterruptedException {
     LockOptions options = LockOptions.builder().leaseTime(LEASE).waitTime(WAIT).build();
-    try (LockClient client = RedisLocks.builder().uri(args[0]).defaultOptions(options).connect()) {
+    Thread.setDefaultUncaughtExceptionHandler(
+        (thread, failure) -> {
+          failure.printStackTrace();
+          Runtime.getRuntime().halt(1); // The test would not notice the end of a single thread.
+        });
+    try (LockClient client = connect(args[0], options)) {
       ChaosWorker worker = new ChaosWorker(client, args[2]);
       SplittableRandom random = new SplittableRandom(Long.parseLong(args[1]));
       List<Thread> threads = new ArrayList<>();
@@ -65,6 +72,20 @@ final class ChaosWorker {
       worker.ending = true;
       for (Thread thread : threads) {
         thread.join();
+      }
+    }
+  }
+
+  /** Retries, because the process may start while the server is down. */
+  private static LockClient connect(String uri, LockOptions options) {
+    while (true) {
+      try {
+        return RedisLocks.builder().uri(uri).defaultOptions(options).connect();
+      } catch (BackendException e) {
+        if (!e.isRetryable()) {
+          throw e;
+        }
+        LockSupport.parkNanos(RECONNECT_DELAY_NANOS);
       }
     }
   }

@@ -8,6 +8,7 @@ import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 
 /**
  * A plain connection that sends commands and reads replies. Unlike a Redis client, it never resends
@@ -15,7 +16,8 @@ import java.nio.charset.StandardCharsets;
  */
 final class Connection implements AutoCloseable {
 
-  private static final int TIMEOUT_MILLIS = 60_000;
+  /** The longest wait for a reply. */
+  static final Duration TIMEOUT = Duration.ofMinutes(1);
 
   private final Socket socket;
   private final InputStream in;
@@ -24,7 +26,7 @@ final class Connection implements AutoCloseable {
   Connection(int port) throws IOException {
     socket = new Socket(InetAddress.getLoopbackAddress(), port);
     socket.setTcpNoDelay(true);
-    socket.setSoTimeout(TIMEOUT_MILLIS);
+    socket.setSoTimeout((int) TIMEOUT.toMillis());
     in = new BufferedInputStream(socket.getInputStream());
     out = socket.getOutputStream();
   }

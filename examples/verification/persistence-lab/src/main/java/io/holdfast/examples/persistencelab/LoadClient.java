@@ -1,5 +1,6 @@
 package io.holdfast.examples.persistencelab;
 
+import io.holdfast.examples.launch.WorkerThreads;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -7,7 +8,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 
 /** A client that reads and writes keys, one request after the other, and measures the latency. */
-final class LoadClient extends Thread {
+final class LoadClient {
 
   private static final int CLIENTS = 2;
   private static final int MAX_MICROS = 1_000_000;
@@ -26,11 +27,9 @@ final class LoadClient extends Thread {
   }
 
   private LoadClient(int number, int port, int keys) throws IOException {
-    super("load-client-" + number);
     this.connection = new Connection(port);
     this.keys = keys;
     this.random = new SplittableRandom(number);
-    setDaemon(true);
   }
 
   /** The 99th percentile of the latency while the task runs. */
@@ -40,13 +39,14 @@ final class LoadClient extends Thread {
     for (int i = 0; i < CLIENTS; i++) {
       clients.add(new LoadClient(i, port, keys));
     }
-    clients.forEach(Thread::start);
+    WorkerThreads threads = new WorkerThreads();
+    clients.forEach(client -> threads.start("load-client-" + clients.indexOf(client), client::run));
     task.run();
     clients.forEach(client -> client.stopped = true);
+    threads.join(Connection.TIMEOUT.multipliedBy(2));
     int[] sum = new int[MAX_MICROS + 1];
     long replies = 0;
     for (LoadClient client : clients) {
-      client.join();
       for (int i = 0; i <= MAX_MICROS; i++) {
         sum[i] += client.repliesByMicros[i];
         replies += client.repliesByMicros[i];
@@ -59,8 +59,7 @@ final class LoadClient extends Thread {
     return Duration.ofNanos(micros * 1_000L);
   }
 
-  @Override
-  public void run() {
+  private void run() {
     try (connection) {
       while (!stopped) {
         String key = "key:" + random.nextInt(keys);
@@ -74,7 +73,7 @@ final class LoadClient extends Thread {
         repliesByMicros[(int) Math.min(MAX_MICROS, micros)]++;
       }
     } catch (IOException e) {
-      // The measuring thread uses the same server and reports the failure.
+      throw new LabException("a request has failed", e);
     }
   }
 }

@@ -1,5 +1,6 @@
 package io.holdfast.examples.persistencelab;
 
+import io.holdfast.examples.launch.WorkerThreads;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -12,30 +13,30 @@ import java.util.List;
 final class WriteLoad {
 
   /** One writing client. */
-  private static final class Writer extends Thread {
+  private final class Writer {
 
     private final Connection connection;
     private final String key;
     private volatile long acknowledged;
 
     Writer(int number, int port) throws IOException {
-      super("writer-" + number);
       this.connection = new Connection(port);
       this.key = "writer:" + number;
-      setDaemon(true);
     }
 
-    @Override
-    public void run() {
+    void run() {
       try {
         for (long next = 1; ; next++) {
-          if (!connection.command("SET", key, Long.toString(next)).equals("+OK")) {
-            return;
+          String reply = connection.command("SET", key, Long.toString(next));
+          if (!reply.equals("+OK")) {
+            throw new LabException("the server refused a write: " + reply);
           }
           acknowledged = next;
         }
       } catch (IOException e) {
-        // Expected: the server was killed.
+        if (!isServerKilled) {
+          throw new LabException("a write failed before the server was killed", e);
+        }
       } finally {
         connection.close();
       }
@@ -43,6 +44,7 @@ final class WriteLoad {
   }
 
   private final List<Writer> writers = new ArrayList<>();
+  private volatile boolean isServerKilled;
 
   /** Runs that number of clients for a while, then kills the server under this load. */
   WriteLoad(ServerProcess server, int clients, Duration time) throws InterruptedException {
@@ -53,12 +55,12 @@ final class WriteLoad {
     } catch (IOException e) {
       throw new LabException("cannot connect", e);
     }
-    writers.forEach(Thread::start);
-    writers.get(0).join(time.toMillis());
+    WorkerThreads threads = new WorkerThreads();
+    writers.forEach(writer -> threads.start(writer.key, writer::run));
+    Thread.sleep(time.toMillis());
+    isServerKilled = true;
     server.kill();
-    for (Writer writer : writers) {
-      writer.join();
-    }
+    threads.join(Connection.TIMEOUT.multipliedBy(2));
   }
 
   /** The number of acknowledged writes. */
