@@ -4,6 +4,8 @@
 -- KEYS  1 a key that never exists
 -- Returns {1}
 
+local missingKey = KEYS[1]
+
 redis.call('TIME')
-redis.call('SET', KEYS[1], '', 'XX')
+redis.call('SET', missingKey, '', 'XX')
 return {1}

@@ -6,9 +6,10 @@
 
 -- @include common/fencing.lua: microseconds
 -- @include holder.lua: digestOf, isReservation
+local key, counterKey = KEYS[1], KEYS[2]
 
-local counter = tonumber(redis.call('GET', KEYS[2]) or '0')
-local holder = redis.pcall('GET', KEYS[1])
+local counter = tonumber(redis.call('GET', counterKey) or '0')
+local holder = redis.pcall('GET', key)
 if type(holder) == 'table' then
   if not string.find(holder.err, 'WRONGTYPE', 1, true) then
     return holder
@@ -19,4 +20,4 @@ if not holder or isReservation(holder) then
   return {counter}
 end
 local owner = string.match(holder, '@(.+)$') or 'another kind of client'
-return {counter, redis.call('PTTL', KEYS[1]), digestOf(holder), microseconds(), string.byte(owner, 1, 128)}
+return {counter, redis.call('PTTL', key), digestOf(holder), microseconds(), string.byte(owner, 1, 128)}
