@@ -84,7 +84,8 @@ final class QuorumStartup {
 
   /** Measures the round trips of a warm request, and warns if too few are within the timeout. */
   private void warnIfTooFar(Duration nodeTimeout) {
-    ScriptCall request = context.commands().withdrawal(UNUSED, 1, true);
+    ScriptCall request =
+        context.commands().withdrawal(UNUSED, /* attempt= */ 1, /* goesOn= */ true);
     for (int round = 0; round < 2; round++) { // The first one may wait behind the warm-up.
       await(
           context.nodes().stream().map(node -> node.withdraw(request)).toList(),
