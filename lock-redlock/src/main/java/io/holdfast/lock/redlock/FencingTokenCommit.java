@@ -1,13 +1,16 @@
 package io.holdfast.lock.redlock;
 
+import io.holdfast.lock.engine.runtime.Stages;
 import io.holdfast.lock.spi.BackendException;
 import io.holdfast.lock.spi.TimeSource;
 import java.time.Duration;
 import java.util.List;
 import java.util.Queue;
+import java.util.StringJoiner;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -38,6 +41,7 @@ final class FencingTokenCommit {
   private final AtomicInteger inProgress = new AtomicInteger();
   private final CompletableFuture<Long> outcome = new CompletableFuture<>();
   private final Queue<QuorumNode> raising = new ConcurrentLinkedQueue<>();
+  private final List<String> failures = new CopyOnWriteArrayList<>();
   private final StragglerTimeout shortTimeout;
   private volatile boolean usesAllNodes;
 
@@ -96,6 +100,11 @@ final class FencingTokenCommit {
               if (failure == null && raised) {
                 confirm();
               } else {
+                failures.add(
+                    node.address()
+                        + (failure == null
+                            ? " no longer had the lock"
+                            : " failed: " + Stages.unwrap(failure).getMessage()));
                 inProgress.decrementAndGet();
                 raiseMissing();
                 giveUpSoon();
@@ -139,11 +148,11 @@ final class FencingTokenCommit {
 
   private void giveUp() {
     shortTimeout.cancel();
-    outcome.completeExceptionally(
-        BackendException.transientFailure(
-            "a quorum granted the lock, but only %s of %s required nodes stored the"
-                    .formatted(confirmed.get(), context.quorum().size())
-                + " fencing token in time",
-            null));
+    StringJoiner message = new StringJoiner("; ");
+    message.add(
+        "a quorum granted the lock, but only %s of %s required nodes stored the fencing token in time"
+            .formatted(confirmed.get(), context.quorum().size()));
+    failures.forEach(message::add);
+    outcome.completeExceptionally(BackendException.transientFailure(message.toString(), null));
   }
 }

@@ -1,5 +1,6 @@
 package io.holdfast.lock.redlock;
 
+import io.holdfast.lock.internal.Durations;
 import java.time.Duration;
 
 /**
@@ -17,12 +18,12 @@ record LeaseLimits(NodeTimeout nodeTimeout, double driftFactor, Duration longest
     if (leaseTime.compareTo(longest) > 0) {
       throw new IllegalArgumentException(
           "leaseTime must be at most the longestLeaseTime of %s, was %s"
-              .formatted(longest, leaseTime));
+              .formatted(Durations.exact(longest), Durations.exact(leaseTime)));
     }
     nodeTimeout.requireFitsIn(leaseTime);
     if (new Validity(leaseTime, driftFactor).leftNanos(0, 0) <= 0) {
       throw new IllegalArgumentException(
-          "leaseTime must be longer than its drift allowance, was " + leaseTime);
+          "leaseTime must be longer than its drift allowance, was " + Durations.exact(leaseTime));
     }
   }
 }

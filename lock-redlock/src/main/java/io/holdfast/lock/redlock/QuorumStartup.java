@@ -1,5 +1,6 @@
 package io.holdfast.lock.redlock;
 
+import io.holdfast.lock.internal.Durations;
 import io.holdfast.lock.redis.RedisLocks;
 import io.holdfast.lock.spi.BackendException;
 import io.holdfast.lock.spi.BlockingWait;
@@ -56,10 +57,10 @@ final class QuorumStartup {
     }
     if (!verified) {
       throw BackendException.permanentFailure(
-          "Cannot connect the lock client: fewer than %s nodes replied within %s: %s"
+          "Cannot connect the lock client: fewer than %s nodes were ready within %s: %s"
               .formatted(
                   quorum.size(),
-                  connectTimeout,
+                  Durations.exact(connectTimeout),
                   String.join("; ", nodes.stream().map(NodeStatus::toString).toList())),
           null);
     }
@@ -95,13 +96,13 @@ final class QuorumStartup {
     List<String> slow =
         context.nodes().stream()
             .filter(node -> node.roundTripNanos() > nodeTimeout.toNanos())
-            .map(node -> node.address() + " " + node.roundTripNanos() / 1_000_000 + " ms")
+            .map(node -> node.address() + " " + node.describeRoundTrip())
             .toList();
     if (quorum.isLostWithout(slow.size())) {
       LOG.warn(
           "No lock can be granted while a majority of the nodes is slower than the nodeTimeout of"
-              + " {} ms. Their round trips: {}. Remove nodeTimeout, or set it well above these",
-          nodeTimeout.toMillis(),
+              + " {}. Their round trips: {}. Remove nodeTimeout, or set it well above these",
+          Durations.exact(nodeTimeout),
           String.join(", ", slow));
     }
   }

@@ -1,12 +1,14 @@
 package io.holdfast.lock.redlock;
 
+import io.holdfast.lock.internal.Durations;
+import io.holdfast.lock.spi.LockKind;
 import java.time.Duration;
 
 /** A node's reply to an acquire request. */
 sealed interface Vote {
 
   /** Returns a human-readable text that follows the node's address. */
-  String describe();
+  String describe(LockKind kind);
 
   /**
    * The node granted the lock.
@@ -15,15 +17,17 @@ sealed interface Vote {
    */
   record Granted(long fencingToken) implements Vote {
     @Override
-    public String describe() {
+    public String describe(LockKind kind) {
       return "granted";
     }
   }
 
   /**
-   * Another client has the lock on this node.
+   * Another client has the lock on this node, or waits for a read-write lock or semaphore and comes
+   * first.
    *
-   * @param heldFor when that lock expires unless it is renewed; negative if it does not expire
+   * @param heldFor when that lock expires unless it is renewed; negative if a mutex does not
+   *     expire, or if another kind of lock has no holder
    * @param holder a number that identifies the holder on all nodes
    * @param owner the readable name of the holder; may be empty
    * @param ticket the place in the node's queue of a read-write lock or semaphore, or zero
@@ -38,10 +42,19 @@ sealed interface Vote {
     }
 
     @Override
-    public String describe() {
+    public String describe(LockKind kind) {
+      if (!NodeCommands.isShared(kind.family())) {
+        return heldFor.isNegative()
+            ? "refused, held by a lock that does not expire"
+            : "refused, held for another " + Durations.rounded(heldFor);
+      }
+      if (holder == SLOT_TAKEN) {
+        return "refused, another request has taken the same permits";
+      }
       return heldFor.isNegative()
-          ? "refused, held by a lock that does not expire"
-          : "refused, held for another " + heldFor.toMillis() + " ms";
+          ? "refused, an earlier request is waiting"
+          : "refused because of holders or earlier waiters, the first lease ends in "
+              + Durations.rounded(heldFor);
     }
   }
 
@@ -53,7 +66,7 @@ sealed interface Vote {
    */
   record Failed(String reason, boolean permanent) implements Vote {
     @Override
-    public String describe() {
+    public String describe(LockKind kind) {
       return "failed: " + reason;
     }
   }

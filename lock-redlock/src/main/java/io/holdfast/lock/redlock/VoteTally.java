@@ -1,5 +1,6 @@
 package io.holdfast.lock.redlock;
 
+import io.holdfast.lock.spi.LockKind;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -185,16 +186,17 @@ final class VoteTally {
    * Returns a human-readable list of the nodes and their votes at this moment. The text is built
    * only when it is needed.
    */
-  Supplier<String> describe(IntFunction<String> address) {
+  Supplier<String> describe(IntFunction<String> address, LockKind kind) {
     @Nullable Vote[] now = votes.clone();
-    return () -> describe(now, address);
+    return () -> describe(now, address, kind);
   }
 
-  private static String describe(@Nullable Vote[] votes, IntFunction<String> address) {
+  private static String describe(
+      @Nullable Vote[] votes, IntFunction<String> address, LockKind kind) {
     List<String> lines = new ArrayList<>();
     for (int node = 0; node < votes.length; node++) {
       Vote vote = votes[node];
-      lines.add(address.apply(node) + " " + (vote == null ? "no reply yet" : vote.describe()));
+      lines.add(address.apply(node) + " " + (vote == null ? "no reply yet" : vote.describe(kind)));
     }
     return String.join("; ", lines);
   }

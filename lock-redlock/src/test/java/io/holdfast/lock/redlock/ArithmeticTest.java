@@ -139,7 +139,7 @@ class ArithmeticTest {
     assertThatThrownBy(() -> half.requireFitsIn(Duration.ofMillis(999)))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessage(
-            "leaseTime must be at least twice the nodeTimeout, which makes PT1S, was PT0.999S");
+            "leaseTime must be at least twice the nodeTimeout, which makes 1 s, was 999 ms");
   }
 
   @Example
@@ -147,7 +147,7 @@ class ArithmeticTest {
     for (Duration invalid : List.of(Duration.ZERO, Duration.ofMillis(-1), Duration.ofSeconds(11))) {
       assertThatThrownBy(() -> new NodeTimeout(invalid))
           .isInstanceOf(IllegalArgumentException.class)
-          .hasMessageStartingWith("nodeTimeout must be PT0.001S..PT10S, was");
+          .hasMessageStartingWith("nodeTimeout must be 1 ms to 10 s, was");
     }
   }
 

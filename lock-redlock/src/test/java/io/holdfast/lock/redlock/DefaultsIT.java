@@ -193,7 +193,7 @@ class DefaultsIT {
         .extracting(ILoggingEvent::getFormattedMessage)
         .last(STRING)
         .contains("slower than the nodeTimeout of 20 ms", "Remove nodeTimeout")
-        .containsPattern(":\\d+ \\d{3,} ms");
+        .containsPattern(":\\d+ (\\d{3} ms|[\\d.]+ s)");
   }
 
   @Test

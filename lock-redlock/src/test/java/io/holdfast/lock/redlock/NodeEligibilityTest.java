@@ -202,7 +202,7 @@ class NodeEligibilityTest {
 
     assertThat(client.link(1).requests()).isEqualTo(requests);
     assertThat(client.backend().status().nodes().get(1))
-        .hasToString("redis://B UNREACHABLE (has not replied for 1120 ms)");
+        .hasToString("redis://B UNREACHABLE (has not replied for 1.1 s)");
 
     client.link(1).resume();
     masters.time.advance(A_WHILE);

@@ -346,7 +346,7 @@ class QuorumRenewalTest {
           .isInstanceOf(BackendException.class)
           .hasMessageStartingWith(
               "only 2 of 5 nodes confirmed the release of lock 'job', 3 are required")
-          .hasMessageContaining("redis://A: did not reply within 1000 ms");
+          .hasMessageContaining("redis://A: did not reply within 1 s");
     }
   }
 

@@ -143,8 +143,8 @@ class VotePatternsTest {
     if (reply.isCompletedExceptionally()) {
       String message = failure(reply).getMessage();
       assertThat(message.split("; ")).hasSize(5);
-      assertThat(message).contains("did not reply within 1000 ms");
-      assertThat(message.split("did not reply within 1000 ms|no reply yet", -1))
+      assertThat(message).contains("did not reply within 1 s");
+      assertThat(message.split("did not reply within 1 s|no reply yet", -1))
           .hasSize(1 + count(pattern, 'F'));
     }
   }
