@@ -136,6 +136,20 @@ class QuorumAdminIT {
     await().until(() -> lease.state() == LeaseState.LOST);
   }
 
+  @Test
+  void forceRelease_ofAFormerWriterThatOneMasterStillHas_keepsThePresentWriter() throws Exception {
+    String key = "holdfast:{stock}:rw";
+    Lease former = billing.readWriteLock("stock", PATIENT).writeLock().acquire();
+    await().until(() -> onNode(0, redis -> redis.copy(key, "backup")));
+    former.release();
+    await().until(() -> onNode(0, redis -> redis.renamenx("backup", key)));
+    Lease present = operator.readWriteLock("stock", PATIENT).writeLock().acquire();
+
+    operator.admin().forceRelease(LockType.READ_WRITE, "stock", "billing");
+
+    assertThat(present.isHeld()).isTrue();
+  }
+
   private <T> T onNode(int index, Function<RedisCommands<String, String>, T> command) {
     try (RedisClient client = RedisClient.create(servers.get(index).uri())) {
       return command.apply(client.connect().sync());
