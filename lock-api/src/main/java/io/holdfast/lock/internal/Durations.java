@@ -86,7 +86,7 @@ public final class Durations {
 
   /** Negates a negative duration. The most negative duration has no positive counterpart. */
   private static Duration magnitude(Duration negative) {
-    return negative.getSeconds() == Long.MIN_VALUE
+    return negative.toSeconds() == Long.MIN_VALUE
         ? Duration.ofSeconds(Long.MAX_VALUE)
         : negative.negated();
   }
