@@ -13,6 +13,7 @@ public final class Logback {
   private Logback() {}
 
   /** Returns the context, after waiting for SLF4J, which initializes itself under this monitor. */
+  @SuppressWarnings("LockOnNonEnclosingClassLiteral") // SLF4J offers no other way to wait.
   public static LoggerContext context() {
     synchronized (LoggerFactory.class) {
       return (LoggerContext) LoggerFactory.getILoggerFactory();

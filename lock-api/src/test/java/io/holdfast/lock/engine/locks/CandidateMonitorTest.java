@@ -191,7 +191,7 @@ class CandidateMonitorTest {
 
   @Test
   void workThatThrows_isTheReason() {
-    try (ExpectedErrors unused = ExpectedErrors.with(name)) {
+    try (ExpectedErrors errors = ExpectedErrors.with(name)) {
       Candidacy leader =
           client
               .election(name)
@@ -201,6 +201,7 @@ class CandidateMonitorTest {
                   });
 
       assertFirstTermEnded("the work failed");
+      errors.await(1, "The leader's work");
       leader.resign();
     }
   }

@@ -217,7 +217,8 @@ class InspectionIT {
   @Test
   void release_ofAnElectionWithoutAType_freesIt() {
     CompletableFuture<Lease> term = new CompletableFuture<>();
-    try (Candidacy unused = client.election("board").campaign(term::complete)) {
+    Candidacy leader = client.election("board").campaign(term::complete);
+    try (leader) {
       term.join();
 
       assertThat(run("release", "board").status()).isZero();

@@ -60,7 +60,7 @@ final class ClientRegistration<T> {
 
   /** Returns the registration with the current client, if there is one. */
   Optional<T> current() {
-    return Optional.ofNullable(state.get().registered);
+    return Optional.ofNullable(state.get()).map(State::registered);
   }
 
   /** Ends the registration with the current client. */

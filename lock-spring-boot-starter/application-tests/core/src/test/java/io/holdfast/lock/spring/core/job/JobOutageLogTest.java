@@ -34,7 +34,8 @@ class JobOutageLogTest extends LockFixture {
   }
 
   private static void duringAnOutage(ApplicationContextRunner application, Runnable test) {
-    try (InMemoryRedis server = InMemoryRedis.start()) {
+    InMemoryRedis server = InMemoryRedis.start();
+    try {
       application
           .withConfiguration(AutoConfigurations.of(TaskSchedulingAutoConfiguration.class))
           .withUserConfiguration(Frequent.class)
@@ -45,6 +46,8 @@ class JobOutageLogTest extends LockFixture {
                 server.close();
                 test.run();
               });
+    } finally {
+      server.close();
     }
   }
 
