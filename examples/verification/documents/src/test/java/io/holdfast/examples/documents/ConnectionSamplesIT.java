@@ -7,7 +7,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.holdfast.lock.Lease;
 import io.holdfast.lock.LockClient;
 import io.holdfast.lock.spring.autoconfigure.LockAutoConfiguration;
+import io.holdfast.server.embedded.ClusterTopology;
 import io.holdfast.server.embedded.InMemoryRedis;
+import io.holdfast.server.embedded.Topology;
 import io.holdfast.server.junit.Redis;
 import java.io.IOException;
 import java.time.Duration;
@@ -28,6 +30,7 @@ import org.springframework.core.io.ByteArrayResource;
 @Timeout(value = 10, unit = MINUTES) // Applications start, perhaps on a busy machine.
 class ConnectionSamplesIT {
 
+  private static final String OPTIONS = "docs/options.md";
   private static final String README = Document.named("README.md").code("yaml").get(0);
 
   private static final String[] PATIENT_SERVER = {
@@ -36,8 +39,43 @@ class ConnectionSamplesIT {
 
   private static final String[] PATIENT_QUORUM = {"holdfast.lock.redlock.connect-timeout=2m"};
 
+  /** No server counts as failed on a busy machine. */
+  private static final Duration DOWN_AFTER = Duration.ofMinutes(1);
+
+  @Test
+  void oneRedis_grantsALock(@Redis InMemoryRedis redis) throws IOException {
+    String uri = "redis://redis:6379";
+
+    assertGrantsALock(PATIENT_SERVER, sample(OPTIONS, uri).replace(uri, redis.uri()));
+  }
+
+  @Test
+  void sentinel_grantsALock() throws IOException {
+    try (Topology topology = Topology.sentinel(1, DOWN_AFTER)) {
+      String yaml = sample(OPTIONS, "redis-sentinel://").replace("mymaster", topology.masterName());
+      for (int i = 0; i < 3; i++) {
+        String address = "127.0.0.1:" + topology.sentinels().get(i).port();
+        yaml = yaml.replace("sentinel-" + (i + 1) + ":26379", address);
+      }
+
+      assertGrantsALock(PATIENT_SERVER, yaml);
+    }
+  }
+
+  @Test
+  void cluster_grantsALock() throws IOException {
+    try (ClusterTopology cluster = Topology.cluster(3, 0, DOWN_AFTER)) {
+      String yaml =
+          sample(OPTIONS, "cluster-nodes")
+              .replace("redis://node-1:6379", cluster.uris().get(0))
+              .replace("redis://node-2:6379", cluster.uris().get(1));
+
+      assertGrantsALock(PATIENT_SERVER, yaml);
+    }
+  }
+
   @ParameterizedTest
-  @ValueSource(strings = {"docs/redlock.md"})
+  @ValueSource(strings = {"docs/redlock.md", OPTIONS})
   void quorum_grantsALock(
       String page, @Redis InMemoryRedis a, @Redis InMemoryRedis b, @Redis InMemoryRedis c)
       throws IOException {
