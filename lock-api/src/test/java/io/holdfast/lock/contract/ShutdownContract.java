@@ -9,6 +9,7 @@ import io.holdfast.lock.Lease;
 import io.holdfast.lock.LeaseState;
 import io.holdfast.lock.LockClient;
 import io.holdfast.lock.LockUnavailableException;
+import io.holdfast.lock.internal.Durations;
 import io.holdfast.lock.testkit.RealTime;
 import java.time.Duration;
 import java.util.List;
@@ -107,7 +108,7 @@ public abstract class ShutdownContract extends ContractKit {
     for (Duration invalid : List.of(Duration.ofNanos(-1), Duration.ofSeconds(Long.MAX_VALUE))) {
       assertThatThrownBy(() -> client.shutdown(invalid))
           .isInstanceOf(IllegalArgumentException.class)
-          .hasMessage("timeout must be 0..365 days, was " + invalid);
+          .hasMessage("timeout must be 0 ms to 365 d, was " + Durations.exact(invalid));
     }
     assertThatThrownBy(() -> client.shutdown(null)).hasMessage("timeout must not be null");
 

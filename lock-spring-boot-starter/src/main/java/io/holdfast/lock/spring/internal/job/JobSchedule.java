@@ -1,5 +1,6 @@
 package io.holdfast.lock.spring.internal.job;
 
+import io.holdfast.lock.internal.Durations;
 import io.holdfast.lock.spring.internal.method.LockedMethod;
 import java.time.Clock;
 import java.time.Duration;
@@ -27,6 +28,11 @@ sealed interface JobSchedule {
 
   /** Returns the length of the period that begins at the time. */
   long periodMillis(long from);
+
+  /** Returns the schedule for a message. Unlike {@code toString()}, this text may change. */
+  default String describe() {
+    return toString();
+  }
 
   /** Returns whether the application has {@code @EnableScheduling}. */
   static boolean isEnabledIn(ListableBeanFactory beans) {
@@ -81,8 +87,17 @@ sealed interface JobSchedule {
     }
 
     @Override
+    public String describe() {
+      return attribute() + " " + Durations.exact(period);
+    }
+
+    @Override
     public String toString() {
-      return (isDelay ? "fixedDelay " : "fixedRate ") + period;
+      return attribute() + " " + period;
+    }
+
+    private String attribute() {
+      return isDelay ? "fixedDelay" : "fixedRate";
     }
   }
 

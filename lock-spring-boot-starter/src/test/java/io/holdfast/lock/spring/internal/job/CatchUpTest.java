@@ -463,7 +463,10 @@ class CatchUpTest extends JobFixture {
     advanceTo(119 * MINUTE);
 
     assertThat(runs).isEmpty();
-    assertThat(lines(output, "This run is skipped")).singleElement().asString().contains("PT30M");
+    assertThat(lines(output, "This run is skipped"))
+        .singleElement()
+        .asString()
+        .contains("within 30 min");
   }
 
   @Test

@@ -386,7 +386,22 @@ class JobTimerTest extends JobFixture {
 
     assertThat(runs).containsExactly(45_120L);
     assertThat(instance.job.count(Skip.LOCKED)).isOne();
-    assertThat(lines(output, "It runs when the lock is free")).hasSize(1);
+    assertThat(lines(output, "The job runs when the lock is free")).hasSize(1);
+  }
+
+  @Test
+  void heldLock_isReportedWithOnlyTheTimeOfTheRetries(CapturedOutput output) {
+    Lease unused = holdLock();
+    start(RATE);
+
+    advanceTo(41 * SECOND);
+
+    assertThat(lines(output, "is due"))
+        .singleElement()
+        .asString()
+        .matches(
+            ".*Job 'job' is due, but could not get its lock within \\d+ s\\. The lock was held by"
+                + " [^.:]+\\. The job runs when the lock is free");
   }
 
   @Test

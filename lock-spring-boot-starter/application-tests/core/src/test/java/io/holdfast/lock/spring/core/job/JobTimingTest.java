@@ -177,7 +177,7 @@ class JobTimingTest extends VirtualJobs {
       throws InterruptedException {
     ConfigurableApplicationContext instance = start(Delay.class, "job.delay=PT2S");
     Lease held = instance.getBean(LockClient.class).lock("job").acquire();
-    time.advanceUntil(() -> output.getAll().contains("It runs when the lock is free"));
+    time.advanceUntil(() -> output.getAll().contains("The job runs when the lock is free"));
 
     held.release();
 
