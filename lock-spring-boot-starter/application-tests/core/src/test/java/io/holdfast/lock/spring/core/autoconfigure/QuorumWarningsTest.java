@@ -73,7 +73,7 @@ class QuorumWarningsTest extends LockFixture {
 
     assertThat(warnings(output))
         .satisfiesExactlyInAnyOrder(
-            line -> assertThat(line).contains("longLease", "longestLeaseTime", "PT20H"),
+            line -> assertThat(line).contains("longLease", "longestLeaseTime", "was 20 h"),
             line -> assertThat(line).contains("manyPermits", "at most 10000"));
   }
 
