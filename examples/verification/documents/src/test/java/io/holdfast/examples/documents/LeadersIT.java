@@ -157,6 +157,8 @@ class LeadersIT {
   void testOfALeader_passesForThePollingLoop() {
     new ApplicationContextRunner()
         .withUserConfiguration(InMemory.class, Leadership.class, Poller.class)
+        .withPropertyValues(
+            "holdfast.lock.embedded=true") // Only a test context reads the annotation's.
         .run(
             context -> {
               Candidacy candidacy = context.getBean(Candidacy.class);
