@@ -75,9 +75,20 @@ final class Laboratory {
     }
   }
 
-  /** Has only the platform as its parent, so that all classes of Holdfast are loaded again. */
+  /**
+   * Returns a loader that has only the JDK and the test server, so that the lock's classes are
+   * loaded again. The server has no planted bugs, and its Lua interpreter takes most of the time.
+   * Sharing its classes lets the JIT compiler optimize them once for all mutants.
+   */
   private static ClassLoader parent() {
-    return ClassLoader.getPlatformClassLoader();
+    return new ClassLoader(ClassLoader.getPlatformClassLoader()) {
+      @Override
+      protected Class<?> findClass(String name) throws ClassNotFoundException {
+        return name.startsWith("io.holdfast.server.")
+            ? Laboratory.class.getClassLoader().loadClass(name)
+            : super.findClass(name);
+      }
+    };
   }
 
   private static URL[] path(Path first) throws MalformedURLException {
