@@ -1,12 +1,15 @@
 -- Force-releases holders of a read-write lock or semaphore on one node, as force-release.lua does for a mutex.
 --
 -- KEYS  as for force-release.lua
--- ARGV  as for force-release.lua, but 3 is a list of digests
+-- ARGV
+--   channel, name, fencingToken  see force-release.lua
+--   digests                      a list of the digests of the holders to release
 -- Returns {RELEASED, 1 if there was a waiter, else 0, the bytes of a holder's name}, or {UNCHANGED}
 
 local key, waiters, counter = unpack(KEYS)
 local channel, name, digests, fencingToken = unpack(ARGV)
 local UNCHANGED, RELEASED = 0, 1
+local MAX_NAME_BYTES = 128
 
 -- @include common/clock.lua: serverTime
 -- @include common/fencing.lua: nextFencingToken
@@ -29,4 +32,8 @@ for _, holder in ipairs(redis.call('ZRANGEBYSCORE', key, '(' .. now, '+inf')) do
   end
 end
 serve(waiters, held, now)
-return owner and {RELEASED, redis.call('EXISTS', waiters), string.byte(owner, 1, 128)} or {UNCHANGED}
+if not owner then
+  return {UNCHANGED}
+end
+local hasWaiters = redis.call('EXISTS', waiters)
+return {RELEASED, hasWaiters, string.byte(owner, 1, MAX_NAME_BYTES)}
