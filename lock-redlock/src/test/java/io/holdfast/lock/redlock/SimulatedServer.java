@@ -90,6 +90,11 @@ final class SimulatedServer {
     return Duration.ofNanos(time.nanoTime() - startedAt).plus(jumped);
   }
 
+  /** Returns how many commands it has run, including those in scripts. */
+  long commandCount() {
+    return engine.stats().commands().values().stream().mapToLong(command -> command.calls()).sum();
+  }
+
   boolean isRunning() {
     return running;
   }
