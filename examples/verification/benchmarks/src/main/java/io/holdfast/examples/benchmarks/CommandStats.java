@@ -9,6 +9,8 @@ import java.util.regex.Pattern;
 /** Counts commands with INFO commandstats, which does not slow down the server. */
 final class CommandStats implements AutoCloseable {
 
+  private static final Pattern COMMANDS =
+      Pattern.compile("^cmdstat_(?!info:)(\\S+):calls=(\\d+)", Pattern.MULTILINE);
   private static final Pattern SCRIPTS =
       Pattern.compile("^cmdstat_(evalsha|eval):calls=(\\d+)", Pattern.MULTILINE);
   private static final Pattern RENEWALS =
@@ -27,6 +29,11 @@ final class CommandStats implements AutoCloseable {
 
   static CommandStats of(ServerProcess server) {
     return new CommandStats(RedisClient.create(server.uri()));
+  }
+
+  /** The number of commands, including those in scripts, but not the INFO that counts them. */
+  long commands() {
+    return calls(COMMANDS);
   }
 
   /** The number of scripts that ran. Clients renew leases only with scripts. */

@@ -4,27 +4,47 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.LongAdder;
-import java.util.stream.LongStream;
-import org.jspecify.annotations.Nullable;
+import java.util.stream.Stream;
 
 /**
  * Threads that contend for one lock through several clients and acquire it as often as they can.
  */
 final class ContendingThreads implements AutoCloseable {
 
-  private static final String LOCK = "benchmark-contended";
+  static final String LOCK = "benchmark-contended";
 
-  private final List<Subject> clients = new ArrayList<>();
+  /** What a thread does before each release. */
+  @FunctionalInterface
+  interface Acquisition {
+
+    /**
+     * Acquires the lock.
+     *
+     * @param thread the number of the thread among those of its client, from 0
+     */
+    Subject.Hold acquire(Subject client, int thread) throws Exception;
+  }
+
+  private final List<Subject> clients;
   private final int threadsPerClient;
+  private final Acquisition acquisition;
 
+  /** Creates threads that release a mutex as soon as they have it. */
   ContendingThreads(
       Contender contender, ServerProcess server, int clientCount, int threadsPerClient) {
+    this(
+        Stream.generate(() -> contender.open(server)).limit(clientCount).toList(),
+        threadsPerClient,
+        (client, thread) -> client.acquire(LOCK));
+  }
+
+  /** Creates threads for the clients, which {@link #close} closes. */
+  ContendingThreads(List<Subject> clients, int threadsPerClient, Acquisition acquisition) {
+    this.clients = clients;
     this.threadsPerClient = threadsPerClient;
-    for (int i = 0; i < clientCount; i++) {
-      clients.add(contender.open(server));
-    }
+    this.acquisition = acquisition;
   }
 
   /**
@@ -48,45 +68,24 @@ final class ContendingThreads implements AutoCloseable {
     }
   }
 
-  /** Runs the threads for that time. */
+  /** Runs the threads for that time. Fails if one of them does. */
   Served run(Duration time) throws InterruptedException {
-    int count = clients.size() * threadsPerClient;
-    long[] served = new long[count];
     LongAdder all = new LongAdder();
-    AtomicReference<@Nullable Exception> failure = new AtomicReference<>();
-    long startedAt = System.nanoTime();
-    long until = startedAt + time.toNanos();
-    List<Thread> threads = new ArrayList<>();
-    for (int i = 0; i < count; i++) {
-      int me = i;
-      Subject client = clients.get(i % clients.size());
-      threads.add(
-          new Thread(
-              () -> {
-                try {
-                  served[me] = serve(client, until, all);
-                } catch (Exception e) {
-                  failure.compareAndSet(null, e);
-                }
-              },
-              "contender-" + i));
+    long until = System.nanoTime() + time.toNanos();
+    List<Callable<Long>> threads = new ArrayList<>();
+    for (int i = 0; i < threadsPerClient; i++) {
+      int thread = i;
+      clients.forEach(client -> threads.add(() -> serve(client, thread, until, all)));
     }
-    threads.forEach(Thread::start);
-    for (Thread thread : threads) {
-      thread.join();
-    }
-    Exception thrown = failure.get();
-    if (thrown != null) {
-      throw new IllegalStateException("a contending thread failed", thrown);
-    }
-    return new Served(LongStream.of(served).boxed().toList(), all.sum(), time.toNanos() / 1e9);
+    List<Long> served = Workers.run("contender", threads);
+    return new Served(served, all.sum(), time.toNanos() / 1e9);
   }
 
   /** The number of acquisitions in the given time. */
-  private static long serve(Subject client, long until, LongAdder all) throws Exception {
+  private long serve(Subject client, int thread, long until, LongAdder all) throws Exception {
     long served = 0;
     while (System.nanoTime() - until < 0) {
-      Subject.Hold hold = client.acquire(LOCK);
+      Subject.Hold hold = acquisition.acquire(client, thread);
       if (System.nanoTime() - until < 0) {
         served++;
       }

@@ -2,6 +2,7 @@ package io.holdfast.examples.benchmarks;
 
 import io.holdfast.lock.Lease;
 import io.holdfast.lock.LockOptions;
+import io.holdfast.lock.redlock.DelayedRestart;
 import io.holdfast.lock.redlock.RedLockClient;
 import io.holdfast.lock.redlock.RedLocks;
 import java.time.Duration;
@@ -42,6 +43,12 @@ record HoldfastQuorum(RedLockClient locks) implements QuorumSubject {
       locks.close();
       throw new BenchmarkException("interrupted while the masters could not vote yet");
     }
+  }
+
+  /** Opens all kinds of locks with the default lease time, on masters that vote at once. */
+  static Holdfast allKinds(String[] uris) {
+    return new Holdfast(
+        RedLocks.builder().uris(List.of(uris)).delayedRestart(DelayedRestart.NO_NODE).connect());
   }
 
   @Override

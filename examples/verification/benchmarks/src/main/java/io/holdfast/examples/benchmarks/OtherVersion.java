@@ -60,25 +60,34 @@ final class OtherVersion extends URLClassLoader {
   }
 
   Contender contender() {
-    return new Contender(NAME, server -> (Subject) connect(Holdfast.class, server.uri()));
+    return new Contender(NAME, server -> (Subject) call(Holdfast.class, "connect", server.uri()));
   }
 
   LeaseHolder leases(ServerProcess server, Duration leaseTime) {
-    return (LeaseHolder) connect(HoldfastLeases.class, server.uri(), leaseTime);
+    return (LeaseHolder) call(HoldfastLeases.class, "connect", server.uri(), leaseTime);
   }
 
   QuorumSubject quorum(List<ServerProcess> servers) {
+    requireQuorumJar();
+    String[] uris = servers.stream().map(ServerProcess::uri).toArray(String[]::new);
+    return (QuorumSubject) call(HoldfastQuorum.class, "connect", "other", uris);
+  }
+
+  KindsSubject allKinds(String[] masterUris) {
+    requireQuorumJar();
+    return (KindsSubject) call(HoldfastQuorum.class, "allKinds", (Object) masterUris);
+  }
+
+  private void requireQuorumJar() {
     if (findResource("io/holdfast/lock/redlock/RedLocks.class") == null) {
       throw new BenchmarkException("the other version lacks the jar of lock-redlock");
     }
-    String[] uris = servers.stream().map(ServerProcess::uri).toArray(String[]::new);
-    return (QuorumSubject) connect(HoldfastQuorum.class, "other", uris);
   }
 
-  private Object connect(Class<?> caller, Object... arguments) {
+  private Object call(Class<?> caller, String method, Object... arguments) {
     Class<?>[] types = Stream.of(arguments).map(Object::getClass).toArray(Class<?>[]::new);
     try {
-      Method connect = loadClass(caller.getName()).getDeclaredMethod("connect", types);
+      Method connect = loadClass(caller.getName()).getDeclaredMethod(method, types);
       connect.setAccessible(true);
       return connect.invoke(null, arguments);
     } catch (ReflectiveOperationException e) {

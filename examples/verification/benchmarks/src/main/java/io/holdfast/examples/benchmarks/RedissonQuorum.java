@@ -7,7 +7,7 @@ import org.redisson.api.RedissonClient;
 import org.redisson.config.Config;
 
 /** Redisson's RedLock with its defaults. Redisson has deprecated it. */
-record RedissonQuorum(List<RedissonClient> clients) implements QuorumSubject {
+record RedissonQuorum(List<RedissonClient> clients) implements QuorumSubject, Subject {
 
   static RedissonQuorum open(List<ServerProcess> servers) {
     return new RedissonQuorum(
