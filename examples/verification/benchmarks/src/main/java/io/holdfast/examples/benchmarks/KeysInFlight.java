@@ -8,7 +8,9 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.atomic.LongAdder;
+import org.jspecify.annotations.Nullable;
 
 /** Acquires and releases a thousand locks at the same time without blocking threads. */
 final class KeysInFlight implements Case {
@@ -65,8 +67,7 @@ final class KeysInFlight implements Case {
     return found;
   }
 
-  private static ServerCpu.Pairs pairs(AsyncSubject subject, Duration time)
-      throws InterruptedException {
+  static ServerCpu.Pairs pairs(AsyncSubject subject, Duration time) throws InterruptedException {
     Flight flight = new Flight(subject, System.nanoTime() + time.toNanos());
     long startedAt = System.nanoTime();
     List<String> keys = new ArrayList<>();
@@ -79,6 +80,10 @@ final class KeysInFlight implements Case {
     if (!flight.completed.await(TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
       throw new IllegalStateException("some locks were not released in time");
     }
+    Throwable failure = flight.firstFailure.get();
+    if (failure != null) {
+      throw new IllegalStateException("an asynchronous call failed: " + failure, failure);
+    }
     return ServerCpu.Pairs.since(startedAt, flight.pairs.sum());
   }
 
@@ -88,6 +93,7 @@ final class KeysInFlight implements Case {
     private final long until;
     private final LongAdder pairs = new LongAdder();
     private final CountDownLatch completed = new CountDownLatch(KEYS);
+    private final AtomicReference<@Nullable Throwable> firstFailure = new AtomicReference<>();
 
     Flight(AsyncSubject subject, long until) {
       this.subject = subject;
@@ -100,6 +106,9 @@ final class KeysInFlight implements Case {
           .whenComplete(
               (done, failure) -> {
                 pairs.increment();
+                if (failure != null) {
+                  firstFailure.compareAndSet(null, failure);
+                }
                 if (failure != null || System.nanoTime() - until > 0) {
                   completed.countDown();
                 } else {

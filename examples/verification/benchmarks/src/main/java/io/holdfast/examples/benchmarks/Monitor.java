@@ -33,13 +33,18 @@ final class Monitor implements AutoCloseable {
 
   private final Socket socket;
   private volatile Count count = new Count(0, 0, 0);
+  private volatile boolean hasEnded;
 
   private Monitor(Socket socket) {
     this.socket = socket;
   }
 
   static Monitor of(ServerProcess server) throws IOException {
-    Socket socket = new Socket(InetAddress.getLoopbackAddress(), server.port());
+    return of(server.port());
+  }
+
+  static Monitor of(int port) throws IOException {
+    Socket socket = new Socket(InetAddress.getLoopbackAddress(), port);
     BufferedReader lines =
         new BufferedReader(
             new InputStreamReader(socket.getInputStream(), StandardCharsets.UTF_8), 1 << 16);
@@ -58,7 +63,9 @@ final class Monitor implements AutoCloseable {
         count = add(count, line);
       }
     } catch (IOException e) {
-      // Closed: counting has ended.
+      // Expected after close(). Before it, now() reports that counting has ended.
+    } finally {
+      hasEnded = true;
     }
   }
 
@@ -80,7 +87,7 @@ final class Monitor implements AutoCloseable {
     Count seen = count;
     while (true) {
       Pause.of(QUIET);
-      if (count.equals(seen)) {
+      if (now().equals(seen)) {
         return seen;
       }
       seen = count;
@@ -89,6 +96,9 @@ final class Monitor implements AutoCloseable {
 
   /** The number of commands received until now. */
   Count now() {
+    if (hasEnded) {
+      throw new BenchmarkException("the connection for MONITOR was lost, so commands are missing");
+    }
     return count;
   }
 

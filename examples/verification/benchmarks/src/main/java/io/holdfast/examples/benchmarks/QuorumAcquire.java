@@ -67,6 +67,7 @@ final class QuorumAcquire implements Case {
       withSomeStopped(lab, masters, subjects, report);
       stop(masters.subList(0, MASTERS / 2 + 1));
       refused((HoldfastQuorum) Objects.requireNonNull(subjects.get(OURS)), report);
+      masters.forEach(ServerProcess::requireAlive);
     } finally {
       // The clients' shutdown would wait for a paused server.
       masters.forEach(ServerProcess::close);

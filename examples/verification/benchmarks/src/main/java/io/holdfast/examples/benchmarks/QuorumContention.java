@@ -103,6 +103,7 @@ final class QuorumContention implements Case {
       try (CommandStats master = CommandStats.of(masters.get(0))) {
         measure(lab.effort(), List.copyOf(contenders.entrySet()), master, report);
       }
+      masters.forEach(ServerProcess::requireAlive);
     } finally {
       contenders.values().forEach(ContendingThreads::close);
       masters.forEach(ServerProcess::close);

@@ -51,6 +51,7 @@ final class QuorumKinds implements Case {
         measure(lab.effort(), operations(locks, held), stats, report);
         held.forEach(Lease::ensureHeld);
       }
+      masters.forEach(ServerProcess::requireAlive);
     } finally {
       masters.forEach(ServerProcess::close);
     }

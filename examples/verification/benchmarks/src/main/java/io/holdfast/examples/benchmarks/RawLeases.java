@@ -37,6 +37,7 @@ final class RawLeases implements LeaseHolder {
   private final Duration leaseTime;
   private final List<String> keys = new ArrayList<>();
   private @Nullable Future<?> renewal;
+  private volatile boolean hasFailed;
   private final ScheduledExecutorService timer =
       Executors.newSingleThreadScheduledExecutor(
           task -> {
@@ -65,7 +66,9 @@ final class RawLeases implements LeaseHolder {
       keys.add(key);
       sets.add(connection.async().set(key, TOKEN, args));
     }
-    LettuceFutures.awaitAll(Duration.ofSeconds(30), sets.toArray(RedisFuture[]::new));
+    if (!LettuceFutures.awaitAll(Duration.ofSeconds(30), sets.toArray(RedisFuture[]::new))) {
+      throw new BenchmarkException("the server did not set the keys in time");
+    }
     long period = leaseTime.toNanos() / 3;
     renewal = timer.scheduleAtFixedRate(this::renew, period, period, TimeUnit.NANOSECONDS);
   }
@@ -78,12 +81,19 @@ final class RawLeases implements LeaseHolder {
       connection
           .async()
           .evalsha(digest, ScriptOutputType.INTEGER, some, TOKEN, millis)
-          .exceptionally(failure -> null);
+          .exceptionally(
+              failure -> {
+                hasFailed = true;
+                return null;
+              });
     }
   }
 
   @Override
   public long held() {
+    if (hasFailed || (renewal != null && renewal.isDone())) {
+      throw new BenchmarkException("a renewal of the hand-written locks has failed");
+    }
     return keys.size();
   }
 

@@ -59,7 +59,9 @@ final class RawQuorum implements QuorumSubject {
     CountDownLatch majority = new CountDownLatch(connections.size() / 2 + 1);
     connections.forEach(connection -> connection.async().del(lock).thenRun(majority::countDown));
     try {
-      majority.await(10, TimeUnit.SECONDS);
+      if (!majority.await(10, TimeUnit.SECONDS)) {
+        throw new IllegalStateException("no majority confirmed the release");
+      }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }

@@ -19,6 +19,11 @@ final class Report {
     series.add(found);
   }
 
+  void addAll(Report other) {
+    rows.addAll(other.rows);
+    series.addAll(other.series);
+  }
+
   List<Row> rows() {
     return List.copyOf(rows);
   }

@@ -4,10 +4,8 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.atomic.AtomicReference;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Many keys are written and expire: the longest time that a client waits for an answer meanwhile.
@@ -44,41 +42,28 @@ final class ServerPauses implements Case {
   }
 
   private static long longestPause(ServerProcess server, int keys) throws Exception {
-    AtomicLong longest = new AtomicLong();
     AtomicBoolean ends = new AtomicBoolean();
-    AtomicReference<@Nullable IOException> failure = new AtomicReference<>();
     try (CommandStats operator = CommandStats.of(server);
         Ping ping = new Ping(server.port())) {
       operator.flush();
-      Thread asking =
-          new Thread(
-              () -> {
-                try {
-                  while (!ends.get()) {
-                    longest.accumulateAndGet(ping.nanos(), Math::max);
-                    Pause.of(Duration.ofMillis(1));
-                  }
-                } catch (IOException e) {
-                  failure.set(e);
-                } catch (InterruptedException e) {
-                  Thread.currentThread().interrupt();
-                }
-              },
-              "ping-loop");
-      asking.start();
-      try {
-        write(server, keys);
-        awaitNoKeys(operator);
-      } finally {
-        ends.set(true);
-        asking.join();
-      }
+      Callable<Long> pinging =
+          () -> {
+            long longest = 0;
+            while (!ends.get()) {
+              longest = Math.max(longest, ping.nanos());
+              Pause.of(Duration.ofMillis(1));
+            }
+            return longest;
+          };
+      Callable<Long> writing =
+          () -> {
+            write(server, keys);
+            awaitNoKeys(operator);
+            ends.set(true);
+            return 0L;
+          };
+      return Workers.run("pauses", List.of(pinging, writing)).get(0);
     }
-    IOException problem = failure.get();
-    if (problem != null) {
-      throw problem;
-    }
-    return longest.get();
   }
 
   /** Writes from a separate process, which does not delay the measurements in this one. */
@@ -91,11 +76,7 @@ final class ServerPauses implements Case {
     command.addAll(List.of("-n", Integer.toString(keys), "-r", "1000000000"));
     command.addAll(
         List.of("SET", "key:__rand_int__", "value", "PX", Long.toString(LIFE.toMillis())));
-    new ProcessBuilder(command)
-        .redirectErrorStream(true)
-        .redirectOutput(ProcessBuilder.Redirect.DISCARD)
-        .start()
-        .waitFor();
+    ServerWork.runRedisBenchmark(command);
   }
 
   private static void awaitNoKeys(CommandStats server) throws InterruptedException {

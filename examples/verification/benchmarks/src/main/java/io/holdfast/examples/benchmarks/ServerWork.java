@@ -111,6 +111,11 @@ final class ServerWork implements Case {
     command.addAll(List.of("-c", Integer.toString(CONNECTIONS), "-P", Integer.toString(pipeline)));
     command.addAll(List.of("-n", Integer.toString(count), "-r", Integer.toString(KEYS)));
     command.addAll(request.words());
+    runRedisBenchmark(command);
+  }
+
+  /** Runs that command line of redis-benchmark, and fails if the program does. */
+  static void runRedisBenchmark(List<String> command) throws IOException, InterruptedException {
     int status =
         new ProcessBuilder(command)
             .redirectErrorStream(true)
