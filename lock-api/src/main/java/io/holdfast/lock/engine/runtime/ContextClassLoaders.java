@@ -21,4 +21,18 @@ public final class ContextClassLoaders {
     }
     return ancestor == context ? code.getClassLoader() : context;
   }
+
+  /** Returns a task that runs with the loader, and then restores the loader of its thread. */
+  public static Runnable with(@Nullable ClassLoader loader, Runnable task) {
+    return () -> {
+      Thread thread = Thread.currentThread();
+      ClassLoader previous = thread.getContextClassLoader();
+      thread.setContextClassLoader(loader);
+      try {
+        task.run();
+      } finally {
+        thread.setContextClassLoader(previous);
+      }
+    };
+  }
 }

@@ -1,5 +1,6 @@
 package io.holdfast.lock.redis.internal.connection;
 
+import io.holdfast.lock.engine.runtime.ContextClassLoaders;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
@@ -17,6 +18,7 @@ public final class ConnectThread {
   static void start(Runnable step) {
     Thread thread = new Thread(step, "lock-connect");
     thread.setDaemon(true);
+    thread.setContextClassLoader(ContextClassLoaders.forCode(ConnectThread.class));
     thread.start();
   }
 }
