@@ -43,13 +43,18 @@ final class ClientConnector {
    * Starts to connect.
    *
    * @param limit how long to retry; zero for a single attempt, null for no limit
+   * @param loader the context class loader, which the client passes on to its threads
    * @param onConnected receives the client when it is connected
    */
   static ClientConnector start(
-      ClientSource<?> source, @Nullable Duration limit, Consumer<LockClient> onConnected) {
+      ClientSource<?> source,
+      @Nullable Duration limit,
+      @Nullable ClassLoader loader,
+      Consumer<LockClient> onConnected) {
     ClientConnector connector = new ClientConnector(source, limit, onConnected);
     Thread thread = new Thread(connector::run, "lock-connect");
     thread.setDaemon(true);
+    thread.setContextClassLoader(loader);
     thread.start();
     return connector;
   }

@@ -16,7 +16,8 @@ class ClientConnectorTest {
   void await_afterACloseWhileConnecting_failsAsUnavailable() {
     CompletableFuture<LockClient> attempt = new CompletableFuture<>();
     ClientConnector connector =
-        ClientConnector.start(ClientSource.of(attempt::join), Duration.ofHours(1), client -> {});
+        ClientConnector.start(
+            ClientSource.of(attempt::join), Duration.ofHours(1), null, client -> {});
 
     connector.close(client -> {});
 
@@ -39,7 +40,7 @@ class ClientConnectorTest {
             },
             LockClient::close,
             () -> cleanedUp.complete(null));
-    ClientConnector connector = ClientConnector.start(source, null, client -> {});
+    ClientConnector connector = ClientConnector.start(source, null, null, client -> {});
     begun.join();
 
     connector.close(client -> {});
