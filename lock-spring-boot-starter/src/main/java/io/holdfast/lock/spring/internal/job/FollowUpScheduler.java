@@ -1,5 +1,6 @@
 package io.holdfast.lock.spring.internal.job;
 
+import io.holdfast.lock.engine.runtime.ContextClassLoaders;
 import io.holdfast.lock.spring.DistributedJob;
 import io.holdfast.lock.spring.internal.job.JobSchedule.Interval;
 import java.time.Clock;
@@ -13,6 +14,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.scheduling.TaskScheduler;
@@ -41,6 +43,9 @@ final class FollowUpScheduler {
   private final TaskScheduler scheduler;
   private final JobTask job;
   private final Clock clock;
+
+  /** A submission can start a thread of the scheduler, which inherits the submitter's loader. */
+  private final @Nullable ClassLoader loader = ContextClassLoaders.forCode(FollowUpScheduler.class);
 
   /** The tasks that are scheduled or running. */
   private final Set<Task> tasks = ConcurrentHashMap.newKeySet();
@@ -105,14 +110,18 @@ final class FollowUpScheduler {
     /** Schedules an action that does not call the job. */
     void schedule(long waitMillis) {
       Instant time = clock.instant().plusMillis(waitMillis);
-      TimerCall.runOutside(() -> submit(job.beside(this::run), time, /* isDelay= */ false));
+      runOutsideCall(() -> submit(job.beside(this::run), time, /* isDelay= */ false));
     }
 
     /** Schedules a call. With virtual threads, the calls of fixed delays share one thread. */
     void scheduleCall(JobSchedule schedule, long waitMillis) {
       Instant time = clock.instant().plusMillis(waitMillis);
       boolean isDelay = schedule instanceof Interval interval && interval.isDelay();
-      TimerCall.runOutside(() -> submit(job.as(this::run), time, isDelay));
+      runOutsideCall(() -> submit(job.as(this::run), time, isDelay));
+    }
+
+    private void runOutsideCall(Runnable submission) {
+      TimerCall.runOutside(ContextClassLoaders.with(loader, submission));
     }
 
     private void submit(Runnable runnable, Instant time, boolean isDelay) {
