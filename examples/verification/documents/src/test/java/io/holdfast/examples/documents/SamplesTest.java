@@ -32,6 +32,10 @@ class SamplesTest {
   /** The samples that need a message broker. */
   private static final Path LISTENERS = Repository.ROOT.resolve("examples/verification/frameworks");
 
+  /** The consumer of docs/leaders.md, which runs in an executable jar. */
+  private static final Path LEADERS =
+      Repository.ROOT.resolve("examples/verification/executable-jar");
+
   /** A project that .ci/run --all builds and tests with Maven and with Gradle. */
   private static final Path SERVICE = Repository.ROOT.resolve("examples/small-service");
 
@@ -54,6 +58,7 @@ class SamplesTest {
                 + Repository.read(RECIPES)
                 + Repository.text(FRAMEWORKS, ".java")
                 + Repository.text(LISTENERS, ".java")
+                + Repository.text(LEADERS, ".java")
                 + Repository.text(DUPLICATES, ".java"));
     List<String> missing = new ArrayList<>();
     for (Document document : pages()) {
