@@ -14,6 +14,9 @@ import java.util.function.BooleanSupplier;
  */
 final class LeaderGauge {
 
+  private static final String DESCRIPTION =
+      "1 if this process leads the election, and 0 if it is only a candidate";
+
   private record Key(MeterRegistry registry, String election) {}
 
   /** Shared by all clients, because a registry ignores a second gauge with the same tags. */
@@ -28,7 +31,7 @@ final class LeaderGauge {
                 "holdfast.election.leader",
                 candidates,
                 all -> all.stream().anyMatch(BooleanSupplier::getAsBoolean) ? 1 : 0)
-            .description("1 if this process leads the election, and 0 if it is only a candidate")
+            .description(DESCRIPTION)
             .tag("name", key.election())
             .register(key.registry());
   }
@@ -54,7 +57,10 @@ final class LeaderGauge {
           if (!shared.candidates.isEmpty()) {
             return shared;
           }
-          key.registry().remove(shared.gauge);
+          // With another description, the application has registered this gauge before.
+          if (DESCRIPTION.equals(shared.gauge.getId().getDescription())) {
+            key.registry().remove(shared.gauge);
+          }
           return null;
         });
   }

@@ -42,7 +42,11 @@ final class CandidateMonitor {
   static CandidateMonitor start(Engine engine, Leaders leaders, String election) {
     CandidateMonitor monitor = new CandidateMonitor(election);
     CompletionStage<Void> end = monitor.closed;
-    end.thenRun(engine.events.campaigning(election, monitor::isLeader));
+    try {
+      end.thenRun(engine.events.campaigning(election, monitor::isLeader));
+    } catch (RuntimeException e) { // Such as a meter filter that expects the tags of a lock.
+      LOG.warn("Could not register the gauge of election '{}'", election, e);
+    }
     leaders.monitors.add(monitor);
     end.thenRun(() -> leaders.monitors.remove(monitor));
     if (engine.closed) {

@@ -8,7 +8,9 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.turbo.TurboFilter;
 import ch.qos.logback.core.spi.FilterReply;
 import io.holdfast.lock.LeaderElection.Candidacy;
+import io.holdfast.lock.LeaderElection.Candidate;
 import io.holdfast.lock.Lease;
+import io.holdfast.lock.LeaseLostException;
 import io.holdfast.lock.LockOptions;
 import io.holdfast.lock.engine.DefaultLockClient;
 import io.holdfast.lock.engine.EngineFixture;
@@ -20,7 +22,10 @@ import io.holdfast.lock.testkit.Logback;
 import io.holdfast.lock.testkit.MemoryBackend;
 import io.holdfast.lock.testkit.RealTime;
 import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.Tag;
+import io.micrometer.core.instrument.config.MeterFilter;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.time.Duration;
 import java.util.Arrays;
@@ -219,6 +224,27 @@ class CandidateMonitorTest {
         .containsExactly(true, false, false);
   }
 
+  @Test
+  void callbackThatDelaysAStepDown_isReportedAfterTenSeconds() {
+    Candidate slow =
+        new Candidate() {
+          @Override
+          public void elected(Lease term) {}
+
+          @Override
+          public void lost(LeaseLostException loss) {
+            fixture.runtime.advance(Duration.ofSeconds(11));
+          }
+        };
+
+    client.election(name).campaign(slow).stepDown();
+
+    assertThat(log)
+        .filteredOn(line -> line.level == Level.WARN)
+        .singleElement()
+        .matches(line -> line.text.contains("is still running 10 s after stepDown()"));
+  }
+
   // ---- the gauge
 
   @ParameterizedTest
@@ -264,5 +290,31 @@ class CandidateMonitorTest {
     second.resign();
 
     assertThat(gauges()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void gauge_thatAFilterFailsOn_doesNotKeepTheCandidateOut(Method method) {
+    meters
+        .config()
+        .meterFilter(
+            new MeterFilter() {
+              @Override
+              public Meter.Id map(Meter.Id id) {
+                return id.withTag(Tag.of("team", id.getTag("group").strip()));
+              }
+            });
+
+    assertThat(elected(method).term()).isPresent();
+    assertThat(log).filteredOn(line -> line.level == Level.WARN).hasSize(1);
+  }
+
+  @Test
+  void gauge_ofTheApplicationWithTheSameName_isNotRemoved() {
+    Gauge.builder("holdfast.election.leader", () -> 7).tag("name", name).register(meters);
+
+    elected(Method.CAMPAIGN).resign();
+
+    assertThat(gauges()).containsExactly(7.0);
   }
 }
