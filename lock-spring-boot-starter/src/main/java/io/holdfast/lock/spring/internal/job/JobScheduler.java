@@ -2,7 +2,6 @@ package io.holdfast.lock.spring.internal.job;
 
 import io.holdfast.lock.spring.internal.job.JobSchedule.Cron;
 import io.holdfast.lock.spring.internal.job.JobSchedule.Interval;
-import java.lang.reflect.Method;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -205,17 +204,12 @@ final class JobScheduler implements TaskScheduler {
    * method, which several jobs can share, or that of the proxy for a reactive method.
    */
   private List<Job> jobsNamed(String description) {
-    return jobs.stream()
-        .filter(job -> isNameOf(job.method().type(), job.method().method(), description))
-        .toList();
-  }
-
-  /** Returns whether a task with this description may call the method. */
-  static boolean isNameOf(Class<?> type, Method method, String description) {
     int dot = description.lastIndexOf('.');
     String className = description.substring(0, Math.max(0, dot));
-    return method.getName().equals(description.substring(dot + 1))
-        && (className.contains(".$Proxy") || isA(type, className));
+    return jobs.stream()
+        .filter(job -> job.method().method().getName().equals(description.substring(dot + 1)))
+        .filter(job -> className.contains(".$Proxy") || isA(job.method().type(), className))
+        .toList();
   }
 
   private static boolean isA(@Nullable Class<?> type, String className) {

@@ -1,5 +1,6 @@
 package io.holdfast.lock.spring.internal.job;
 
+import io.holdfast.lock.spring.DistributedJob;
 import io.holdfast.lock.spring.internal.method.LockAnnotations;
 import java.lang.reflect.Method;
 import java.util.List;
@@ -8,15 +9,24 @@ import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.springframework.aop.framework.ProxyFactory;
+import org.springframework.beans.factory.BeanFactory;
+import org.springframework.beans.factory.BeanFactoryAware;
+import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableBeanFactory;
+import org.springframework.beans.factory.support.BeanDefinitionRegistry;
+import org.springframework.beans.factory.support.RootBeanDefinition;
 import org.springframework.scheduling.TaskScheduler;
 import org.springframework.scheduling.annotation.SchedulingConfigurer;
 import org.springframework.scheduling.config.ScheduledTaskRegistrar;
+import org.springframework.scheduling.config.Task;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 
@@ -25,27 +35,45 @@ import org.springframework.util.ReflectionUtils;
  * does not begin to run. No bean has a lock interceptor then, so this class wraps the scheduled
  * tasks. Without a condition, the application's scheduler stays untouched. Thread-safe.
  */
-public final class UnlockedJobs implements BeanPostProcessor, SchedulingConfigurer {
+public final class UnlockedJobs
+    implements BeanPostProcessor, BeanFactoryAware, SchedulingConfigurer {
 
+  private static final Logger LOG = LoggerFactory.getLogger(DistributedJob.class.getName());
   private static final String BEAN_NAME = "holdfastUnlockedJobs";
 
-  private record JobMethod(Class<?> type, Method method) {}
+  private record JobMethod(Class<?> type, Method method) {
 
-  private final ConfigurableBeanFactory beans;
+    /** Stricter than {@link JobScheduler}, because no interceptor would correct a wrong guess. */
+    boolean isCalledBy(Runnable task) {
+      String name = task.toString().replaceFirst("\\$\\$SpringCGLIB\\$\\$\\d+", "");
+      return name.equals(ClassUtils.getQualifiedMethodName(method))
+          || name.equals(ClassUtils.getQualifiedMethodName(method, type));
+    }
+  }
+
+  private volatile @Nullable ConfigurableBeanFactory beans;
   private final Map<JobMethod, BooleanSupplier> conditions = new ConcurrentHashMap<>();
 
   /** The registrars whose schedulers have not been wrapped yet. */
   private final List<ScheduledTaskRegistrar> registrars = new CopyOnWriteArrayList<>();
 
-  private UnlockedJobs(ConfigurableBeanFactory beans) {
-    this.beans = beans;
+  /** Adds the bean. An application that injects its own configurer by type must not find it. */
+  public static void register(BeanDefinitionRegistry registry) {
+    if (!registry.containsBeanDefinition(BEAN_NAME)) {
+      RootBeanDefinition definition = new RootBeanDefinition(UnlockedJobs.class);
+      definition.setRole(BeanDefinition.ROLE_INFRASTRUCTURE);
+      definition.setAutowireCandidate(false);
+      registry.registerBeanDefinition(BEAN_NAME, definition);
+    }
   }
 
-  /** Adds an instance to a context that has not created its post-processors yet. */
-  public static void register(ConfigurableBeanFactory beans) {
-    if (!beans.containsSingleton(BEAN_NAME)) {
-      beans.registerSingleton(BEAN_NAME, new UnlockedJobs(beans));
-    }
+  @Override
+  public void setBeanFactory(BeanFactory factory) {
+    beans = (ConfigurableBeanFactory) factory;
+  }
+
+  private ConfigurableBeanFactory beans() {
+    return Objects.requireNonNull(beans, "set by the container");
   }
 
   @Override
@@ -65,7 +93,7 @@ public final class UnlockedJobs implements BeanPostProcessor, SchedulingConfigur
   private BooleanSupplier conditionOf(Method job) {
     return JobCondition.declaredBy(
         job,
-        beans,
+        beans(),
         (problem, fix) ->
             new IllegalStateException(
                 "@DistributedJob on %s: %s. %s"
@@ -75,8 +103,27 @@ public final class UnlockedJobs implements BeanPostProcessor, SchedulingConfigur
   @Override
   public void configureTasks(ScheduledTaskRegistrar tasks) {
     registrars.add(tasks);
-    if (!conditions.isEmpty()) {
-      wrapSchedulers();
+    if (conditions.isEmpty()) {
+      return;
+    }
+    // Checks each expression again, because the beans that it reads exist now.
+    conditions.replaceAll((job, early) -> conditionOf(job.method));
+    wrapSchedulers();
+    List<Runnable> scheduled =
+        Stream.of(
+                tasks.getCronTaskList(),
+                tasks.getFixedRateTaskList(),
+                tasks.getFixedDelayTaskList())
+            .flatMap(List::stream)
+            .map(Task::getRunnable)
+            .toList();
+    for (JobMethod job : conditions.keySet()) {
+      if (scheduled.stream().noneMatch(job::isCalledBy)) {
+        LOG.warn(
+            "Locks are off, and Holdfast finds no scheduled task with the name {}. If that job is"
+                + " scheduled, it runs regardless of its condition",
+            ClassUtils.getQualifiedMethodName(job.method));
+      }
     }
   }
 
@@ -86,7 +133,7 @@ public final class UnlockedJobs implements BeanPostProcessor, SchedulingConfigur
           new ProxyFactory(TaskScheduler.class, (MethodInterceptor) this::schedule);
       proxies.setTarget(
           Objects.requireNonNull(tasks.getScheduler(), "Spring sets a default first"));
-      tasks.setTaskScheduler((TaskScheduler) proxies.getProxy(beans.getBeanClassLoader()));
+      tasks.setTaskScheduler((TaskScheduler) proxies.getProxy(beans().getBeanClassLoader()));
     }
     registrars.clear();
   }
@@ -102,7 +149,7 @@ public final class UnlockedJobs implements BeanPostProcessor, SchedulingConfigur
 
   private Runnable withCondition(Runnable task) {
     for (Map.Entry<JobMethod, BooleanSupplier> job : conditions.entrySet()) {
-      if (JobScheduler.isNameOf(job.getKey().type, job.getKey().method, task.toString())) {
+      if (job.getKey().isCalledBy(task)) {
         BooleanSupplier condition = job.getValue();
         return new JobTask(task, List::of, /* isNamed= */ false)
             .beside(
