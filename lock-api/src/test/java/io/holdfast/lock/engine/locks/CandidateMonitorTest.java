@@ -11,22 +11,14 @@ import io.holdfast.lock.LeaderElection.Candidacy;
 import io.holdfast.lock.LeaderElection.Candidate;
 import io.holdfast.lock.Lease;
 import io.holdfast.lock.LeaseLostException;
-import io.holdfast.lock.LockOptions;
 import io.holdfast.lock.engine.DefaultLockClient;
 import io.holdfast.lock.engine.EngineFixture;
-import io.holdfast.lock.metrics.Instrumentation;
 import io.holdfast.lock.spi.LockKind;
 import io.holdfast.lock.testkit.ExpectedErrors;
 import io.holdfast.lock.testkit.LeaderWork;
 import io.holdfast.lock.testkit.Logback;
 import io.holdfast.lock.testkit.MemoryBackend;
 import io.holdfast.lock.testkit.RealTime;
-import io.micrometer.core.instrument.Gauge;
-import io.micrometer.core.instrument.Meter;
-import io.micrometer.core.instrument.MeterRegistry;
-import io.micrometer.core.instrument.Tag;
-import io.micrometer.core.instrument.config.MeterFilter;
-import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
@@ -40,7 +32,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.slf4j.Marker;
 import org.slf4j.helpers.MessageFormatter;
 
-/** What operators see of a candidate: its log lines and the gauge of its election. */
+/** What the log says about a candidate. */
 class CandidateMonitorTest {
 
   /** The two ways to become a candidate. */
@@ -53,9 +45,7 @@ class CandidateMonitorTest {
 
   private final String name = UUID.randomUUID().toString();
   private final EngineFixture fixture = new EngineFixture();
-  private final MeterRegistry meters = new SimpleMeterRegistry();
-  private final MemoryBackend backend = new MemoryBackend(fixture.store);
-  private final DefaultLockClient client = meteredClient(backend);
+  private final DefaultLockClient client = fixture.client;
   private final List<Line> log = new CopyOnWriteArrayList<>();
 
   private final TurboFilter collector =
@@ -88,11 +78,6 @@ class CandidateMonitorTest {
     client.close();
   }
 
-  private DefaultLockClient meteredClient(MemoryBackend own) {
-    return DefaultLockClient.create(
-        own, LockOptions.defaults(), fixture.runtime, Instrumentation.events(meters, null));
-  }
-
   private Candidacy join(Method method) {
     return method == Method.LEAD
         ? client.election(name).lead(LeaderWork.prompt())
@@ -114,14 +99,6 @@ class CandidateMonitorTest {
     assertThat(infos().get(1)).endsWith("has ended because " + reason);
   }
 
-  private List<Double> gauges() {
-    return meters.find("holdfast.election.leader").tag("name", name).gauges().stream()
-        .map(Gauge::value)
-        .toList();
-  }
-
-  // ---- the log
-
   @ParameterizedTest
   @EnumSource
   void term_isLoggedOnceAtItsBeginningAndOnceAtItsEnd(Method method) {
@@ -129,7 +106,7 @@ class CandidateMonitorTest {
     Lease term = leader.term().orElseThrow();
 
     leader.resign();
-    await().until(() -> !term.isHeld() && gauges().isEmpty());
+    await().until(() -> ClientShutdown.of(client).orElseThrow().leaders().monitors.isEmpty());
 
     String prefix = "Term %s of election '%s' has ".formatted(term.fencingToken(), name);
     assertThat(infos())
@@ -165,7 +142,7 @@ class CandidateMonitorTest {
   }
 
   @Test
-  void loss_whileTheWorkHangs_isShownAtOnce() {
+  void loss_whileTheWorkHangs_isLoggedAtOnce() {
     try (LeaderWork hanging = new LeaderWork()) {
       client.election(name).lead(hanging);
       hanging.awaitTerm(1);
@@ -174,7 +151,6 @@ class CandidateMonitorTest {
       fixture.runtime.advance(EngineFixture.LEASE_TIME.dividedBy(2));
 
       assertFirstTermEnded("its lease was lost: the server no longer has the lock");
-      assertThat(gauges()).containsExactly(0.0);
     }
   }
 
@@ -213,7 +189,7 @@ class CandidateMonitorTest {
 
   @Test
   void outage_hasOnlyOneStackTrace() {
-    backend.inject(MemoryBackend.Fault.FAILS_PERMANENTLY);
+    fixture.backend.inject(MemoryBackend.Fault.FAILS_PERMANENTLY);
     join(Method.CAMPAIGN);
 
     fixture.runtime.advance(Duration.ofMillis(2_500));
@@ -243,78 +219,5 @@ class CandidateMonitorTest {
         .filteredOn(line -> line.level == Level.WARN)
         .singleElement()
         .matches(line -> line.text.contains("is still running 10 s after stepDown()"));
-  }
-
-  // ---- the gauge
-
-  @ParameterizedTest
-  @EnumSource
-  void gauge_isZeroForAFollower_andOneForTheLeader(Method method) {
-    Candidacy other = fixture.other.election(name).campaign(term -> {});
-    join(method);
-    assertThat(gauges()).containsExactly(0.0);
-
-    other.resign();
-
-    await().until(() -> gauges().equals(List.of(1.0)));
-  }
-
-  @ParameterizedTest
-  @EnumSource
-  void gauge_isRemovedWhenTheClientCloses(Method method) {
-    elected(method);
-
-    client.close();
-
-    assertThat(gauges()).isEmpty();
-  }
-
-  @Test
-  void gauge_ofACampaignOnAClosedClient_isNotLeftBehind() {
-    client.close();
-
-    join(Method.CAMPAIGN);
-
-    assertThat(gauges()).isEmpty();
-  }
-
-  @Test
-  void gauge_ofTwoClientsWithOneRegistry_lastsUntilBothHaveResigned() {
-    Candidacy first = elected(Method.CAMPAIGN);
-    Candidacy second =
-        meteredClient(new MemoryBackend(fixture.store)).election(name).campaign(term -> {});
-    assertThat(gauges()).containsExactly(1.0);
-
-    first.resign();
-    assertThat(gauges()).containsExactly(1.0);
-    second.resign();
-
-    assertThat(gauges()).isEmpty();
-  }
-
-  @ParameterizedTest
-  @EnumSource
-  void gauge_thatAFilterFailsOn_doesNotKeepTheCandidateOut(Method method) {
-    meters
-        .config()
-        .meterFilter(
-            new MeterFilter() {
-              @Override
-              public Meter.Id map(Meter.Id id) {
-                return id.withTag(Tag.of("team", id.getTag("group").strip()));
-              }
-            });
-
-    assertThat(elected(method).term()).isPresent();
-    assertThat(log).filteredOn(line -> line.level == Level.WARN).hasSize(1);
-  }
-
-  @Test
-  void gauge_ofTheApplicationWithTheSameName_isNotRemoved() {
-    Gauge.builder("holdfast.election.leader", () -> 7).tag("name", name).register(meters);
-
-    elected(Method.CAMPAIGN).resign();
-
-    assertThat(gauges()).containsExactly(7.0);
   }
 }
