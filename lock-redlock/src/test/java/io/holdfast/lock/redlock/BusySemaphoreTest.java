@@ -91,6 +91,21 @@ class BusySemaphoreTest {
     assertThat(leases).allSatisfy(lease -> assertThat(lease).isCompleted());
   }
 
+  @Test
+  void waiter_thatJoinsAReadJustBeforeItTimesOut_keepsItsOwnTimeout() {
+    Masters.Client client = masters.client();
+    DistributedLock permit = masters.locks(client).semaphore("x", CAPACITY).permit();
+    Duration waitTime = Duration.ofMillis(300);
+    client.each(link -> link.delays(Duration.ofMillis(1_300), Duration.ZERO));
+    permit.tryAcquireAsync(waitTime);
+    client.each(link -> link.delays(Duration.ZERO, Duration.ZERO));
+    masters.time.advance(Duration.ofMillis(800));
+
+    var second = permit.tryAcquireAsync(waitTime);
+
+    assertThat(masters.within(Duration.ofSeconds(1), second)).isPresent();
+  }
+
   /** Runs the threads, and returns how many permits each of them got. */
   private IntSummaryStatistics contend(int oneWayMicros) {
     for (int client = 0; client < CLIENTS; client++) {
