@@ -1,5 +1,6 @@
 package io.holdfast.examples.simulate;
 
+import static java.util.Map.entry;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -30,15 +31,24 @@ class MutantsIT {
    * engine or the simulation outdates one, the search runs again and prints its replacement.
    */
   private static final Map<String, Long> KNOWN_SEEDS =
-      Map.of(
-          "a late renewal shortens the lease on a master", 2_586L,
-          "a client's second waiter loses its place", 2_717L,
-          "a late renewal shortens the lease", 4_682L,
-          "a late request sets the first lease time again", 5_290L,
-          "a failed attempt is not undone", 8_593L,
-          "a request after the wait time starts another request timeout", 20_356L,
-          "a lease ignores that the time of its retained lock was shortened", 133_916L,
-          "the time limit of a recall is not set if another request follows", 177_567L);
+      Map.ofEntries(
+          entry("a recall that arrives before the grant is forgotten", 413L),
+          entry("a restarted master confirms a lease although it may have voted for another", 486L),
+          entry("a late renewal for a shorter time is not expected", 602L),
+          entry("failures are counted as grants", 840L),
+          entry("the watchdog does not retry a failed renewal", 992L),
+          entry("requests of waiters are not limited", 1_192L),
+          entry("requests and callbacks run while the lock is held", 2_000L),
+          entry("a late renewal shortens the lease on a master", 2_586L),
+          entry("a client's second waiter loses its place", 2_717L),
+          entry("an unidentified master votes", 2_957L),
+          entry("a late renewal shortens the lease", 4_682L),
+          entry("a late request sets the first lease time again", 5_290L),
+          entry("a node that lost a held lease is not locked again", 7_485L),
+          entry("a failed attempt is not undone", 8_593L),
+          entry("a request after the wait time starts another request timeout", 20_356L),
+          entry("a lease ignores that the time of its retained lock was shortened", 133_916L),
+          entry("the time limit of a recall is not set if another request follows", 177_567L));
 
   /**
    * The bugs for which no current seed is known, and the unit test of the engine that finds each.
