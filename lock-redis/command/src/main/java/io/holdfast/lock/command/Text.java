@@ -1,5 +1,6 @@
 package io.holdfast.lock.command;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -40,6 +41,26 @@ final class Text {
       case Character.FORMAT -> codePoint == ZERO_WIDTH_JOINER;
       default -> true;
     };
+  }
+
+  /**
+   * Returns a duration with its two largest units, such as {@code 3 h 12 min}. Unlike the durations
+   * in messages, it has only whole numbers, because scripts may read the command's tables.
+   */
+  static String duration(Duration duration) {
+    if (duration.compareTo(Duration.ofSeconds(1)) < 0) {
+      return duration.toMillis() + " ms";
+    }
+    if (duration.compareTo(Duration.ofMinutes(1)) < 0) {
+      return duration.toSeconds() + " s";
+    }
+    if (duration.compareTo(Duration.ofHours(1)) < 0) {
+      return duration.toMinutes() + " min " + duration.toSecondsPart() + " s";
+    }
+    if (duration.compareTo(Duration.ofDays(1)) < 0) {
+      return duration.toHours() + " h " + duration.toMinutesPart() + " min";
+    }
+    return duration.toDays() + " d " + duration.toHoursPart() + " h";
   }
 
   /** Returns the rows as a table with aligned columns. Its cells must be printable. */

@@ -6,7 +6,6 @@ import io.holdfast.lock.LockList;
 import io.holdfast.lock.LockReport;
 import io.holdfast.lock.LockType;
 import io.holdfast.lock.LockWaiter;
-import io.holdfast.lock.internal.Durations;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -56,7 +55,7 @@ final class TextView {
       return "retained";
     }
     Duration heldFor = holder.heldFor();
-    return heldFor == null ? UNKNOWN : Durations.rounded(heldFor);
+    return heldFor == null ? UNKNOWN : Text.duration(heldFor);
   }
 
   private static String note(LockHolder holder) {
@@ -65,7 +64,7 @@ final class TextView {
     }
     Duration remaining = holder.remaining();
     return details(holder)
-        + (remaining == null ? "; never expires" : "; expires in " + Durations.rounded(remaining));
+        + (remaining == null ? "; never expires" : "; expires in " + Text.duration(remaining));
   }
 
   /** Returns what the list does not show. */
@@ -140,11 +139,10 @@ final class TextView {
           List.of(
               "  waiting",
               Text.printable(waiter.owner()),
-              "for " + Durations.rounded(waiter.waited())));
+              "for " + Text.duration(waiter.waited())));
     }
     if (report.owner() != null && !report.remaining().isZero()) {
-      rows.add(
-          List.of("  expires", "in " + Durations.rounded(report.remaining()), "unless renewed"));
+      rows.add(List.of("  expires", "in " + Text.duration(report.remaining()), "unless renewed"));
     } else if (report.holders().stream().anyMatch(one -> one.state() == LockHolder.State.FOREIGN)) {
       rows.add(List.of("  expires", "never"));
     }
@@ -154,8 +152,7 @@ final class TextView {
   private static String details(LockHolder holder) {
     Duration heldFor = holder.heldFor();
     if (heldFor != null) {
-      return "for %s, fencing token %s"
-          .formatted(Durations.rounded(heldFor), holder.fencingToken());
+      return "for %s, fencing token %s".formatted(Text.duration(heldFor), holder.fencingToken());
     }
     return switch (holder.state()) {
       case RETAINED -> "retained until another client wants it";

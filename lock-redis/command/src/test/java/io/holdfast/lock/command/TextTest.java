@@ -2,10 +2,13 @@ package io.holdfast.lock.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** What the command writes, for people and for programs. */
 class TextTest {
@@ -21,6 +24,18 @@ class TextTest {
     String text = "größe 注文 👩‍💻 <b>\"\\";
 
     assertThat(Text.printable(text)).isEqualTo(text);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "PT0.25S, 250 ms",
+    "PT41.9S, 41 s",
+    "PT2M5S, 2 min 5 s",
+    "PT3H12M, 3 h 12 min",
+    "P2DT4H, 2 d 4 h"
+  })
+  void duration_hasItsTwoLargestUnits(Duration duration, String text) {
+    assertThat(Text.duration(duration)).isEqualTo(text);
   }
 
   @Test
