@@ -134,6 +134,7 @@ class SpringSamplesIT {
     Map<String, Set<Boolean>> fenced =
         Document.all().stream()
             .flatMap(document -> document.find(annotation).stream())
+            .filter(line -> !line.contains("LockKind.READ")) // A reader cannot be fenced.
             .collect(
                 groupingBy(
                     line -> line.split("\"", -1)[1],
