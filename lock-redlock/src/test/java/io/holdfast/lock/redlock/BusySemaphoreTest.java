@@ -3,6 +3,7 @@ package io.holdfast.lock.redlock;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.lock.DistributedLock;
+import io.holdfast.lock.Lease;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -45,6 +46,35 @@ class BusySemaphoreTest {
     IntSummaryStatistics granted = contend(200);
 
     assertThat(granted.getMax() - granted.getMin()).isLessThanOrEqualTo(3);
+  }
+
+  @Test
+  void refusedWaiter_undoesNothingOnTheMastersThatRefuseLast() {
+    masters.within(HOLD_TIME, onlyPermit(masters.client()).acquireAsync());
+    Masters.Client client = masters.client();
+    client.link(0).delays(Duration.ofMillis(1), Duration.ZERO);
+
+    onlyPermit(client).acquireAsync();
+    masters.time.advance(HOLD_TIME);
+
+    assertThat(client.link(0).requests()).as("a read and a vote").isEqualTo(2);
+  }
+
+  @Test
+  void refusedWaiter_whileAMasterHangs_isServedSoonAfterTheRelease() {
+    Lease holder = masters.within(HOLD_TIME, onlyPermit(masters.client()).acquireAsync());
+    Masters.Client client = masters.client();
+    client.link(0).hang();
+    var waiter = onlyPermit(client).acquireAsync();
+    masters.time.advance(HOLD_TIME);
+
+    holder.releaseAsync();
+
+    assertThat(masters.within(Duration.ofMillis(100), waiter).isHeld()).isTrue();
+  }
+
+  private DistributedLock onlyPermit(Masters.Client client) {
+    return masters.locks(client).semaphore("x", 1).permit();
   }
 
   @Test
