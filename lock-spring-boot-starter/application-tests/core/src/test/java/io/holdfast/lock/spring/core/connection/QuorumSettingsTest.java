@@ -100,6 +100,7 @@ class QuorumSettingsTest extends LockFixture {
           """
           key-prefix={a}                 | keyPrefix        | Correct its value
           redlock.drift-factor=2         | driftFactor      | Correct its value
+          redlock.longest-lease-time=25h | longestLeaseTime | Correct its value
           redlock.node-timeout=1h        | nodeTimeout      | Correct its value
           redlock.longest-lease-time=1m  | longestLeaseTime | holdfast.lock.lease-time
           lease-time=15s                 | nodeTimeout      | holdfast.lock.lease-time
