@@ -32,21 +32,13 @@ final class VoteTally {
   }
 
   private final Quorum quorum;
-  private final boolean refusalNeedsAllVotes;
   private final @Nullable Vote[] votes;
   private int granted;
   private int refused;
   private int failed;
 
-  /**
-   * Creates an empty tally.
-   *
-   * @param refusalNeedsAllVotes whether to wait for the remaining votes even if one holder has the
-   *     lock on a quorum
-   */
-  VoteTally(Quorum quorum, boolean refusalNeedsAllVotes) {
+  VoteTally(Quorum quorum) {
     this.quorum = quorum;
-    this.refusalNeedsAllVotes = refusalNeedsAllVotes;
     this.votes = new Vote[quorum.nodes()];
   }
 
@@ -74,8 +66,7 @@ final class VoteTally {
     }
     // Without a holder on a quorum, only the remaining votes show who can get the lock.
     boolean allIn = granted + refused + failed == quorum.nodes();
-    boolean isRefusedEarly = !refusalNeedsAllVotes && quorum.isReachedBy(largestHolderShare());
-    return allIn || isRefusedEarly ? Result.TAKEN : Result.OPEN;
+    return allIn || quorum.isReachedBy(largestHolderShare()) ? Result.TAKEN : Result.OPEN;
   }
 
   /** Returns whether a majority has voted, and other clients have the votes that are missing. */

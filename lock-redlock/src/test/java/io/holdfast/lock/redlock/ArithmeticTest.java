@@ -161,7 +161,7 @@ class ArithmeticTest {
     Quorum quorum = new Quorum(2 * half + 1);
     List<Long> heldForMillis =
         random.longs(quorum.size() + Math.min(more, half), 1, 30_001).boxed().toList();
-    VoteTally tally = new VoteTally(quorum, /* refusalNeedsAllVotes= */ false);
+    VoteTally tally = new VoteTally(quorum);
     for (int node = 0; node < quorum.nodes(); node++) {
       tally.record(
           node,
@@ -183,7 +183,7 @@ class ArithmeticTest {
 
   @Example
   void timeUntilQuorumFree_ofLocksThatDoNotExpire_isZero() {
-    VoteTally tally = new VoteTally(new Quorum(3), /* refusalNeedsAllVotes= */ false);
+    VoteTally tally = new VoteTally(new Quorum(3));
     tally.record(0, new Vote.Refused(Duration.ofMillis(-1), 1, ""));
     tally.record(1, new Vote.Refused(Duration.ofMillis(500), 1, ""));
 
@@ -196,7 +196,7 @@ class ArithmeticTest {
 
   @Example
   void result_ifOneHolderHasAQuorum_isDecided() {
-    VoteTally tally = new VoteTally(new Quorum(5), /* refusalNeedsAllVotes= */ false);
+    VoteTally tally = new VoteTally(new Quorum(5));
     for (int node = 0; node < 3; node++) {
       tally.record(node, refusedFor(1));
     }
@@ -207,7 +207,7 @@ class ArithmeticTest {
 
   @Example
   void result_ifSeveralHoldersHaveParts_needsAllVotes() {
-    VoteTally tally = new VoteTally(new Quorum(5), /* refusalNeedsAllVotes= */ false);
+    VoteTally tally = new VoteTally(new Quorum(5));
     for (int node = 0; node < 4; node++) {
       tally.record(node, refusedFor(node / 2));
     }
@@ -221,7 +221,7 @@ class ArithmeticTest {
 
   @Example
   void mayHaveHolder_ifFailedNodesCouldCompleteItsQuorum_isTrue() {
-    VoteTally tally = new VoteTally(new Quorum(3), /* refusalNeedsAllVotes= */ false);
+    VoteTally tally = new VoteTally(new Quorum(3));
     tally.record(0, refusedFor(1));
     tally.record(1, new Vote.Failed("timeout", false));
     tally.record(2, new Vote.Granted(1));
@@ -231,7 +231,7 @@ class ArithmeticTest {
 
   @Example
   void record_twoVotesOfOneNode_countsTheFirst() {
-    VoteTally tally = new VoteTally(new Quorum(3), /* refusalNeedsAllVotes= */ false);
+    VoteTally tally = new VoteTally(new Quorum(3));
 
     tally.record(0, new Vote.Granted(1));
     tally.record(0, new Vote.Granted(1));

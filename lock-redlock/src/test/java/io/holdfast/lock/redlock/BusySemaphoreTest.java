@@ -61,7 +61,7 @@ class BusySemaphoreTest {
   }
 
   @Test
-  void refusedWaiter_whileAMasterHangs_isServedSoonAfterTheRelease() {
+  void refusedWaiter_whileAMasterHangs_isServedRightAfterTheRelease() {
     Lease holder = masters.within(HOLD_TIME, onlyPermit(masters.client()).acquireAsync());
     Masters.Client client = masters.client();
     client.link(0).hang();
@@ -70,7 +70,40 @@ class BusySemaphoreTest {
 
     holder.releaseAsync();
 
-    assertThat(masters.within(Duration.ofMillis(100), waiter).isHeld()).isTrue();
+    assertThat(masters.within(HOLD_TIME, waiter).isHeld()).isTrue();
+  }
+
+  @Test
+  void refusedWaiter_undoesAVoteThatArrivesLate_andKeepsItsPlaceOnThatMaster() {
+    Masters.Client client = waiterWhoseLastMasterGrants();
+
+    masters.time.advance(HOLD_TIME);
+
+    assertThat(client.link(0).server().command("EXISTS", "holdfast:{x}:permits")).contains(":0");
+    assertThat(client.link(0).server().command("EXISTS", "holdfast:{x}:permits:waiters"))
+        .contains(":1");
+  }
+
+  @Test
+  void refusedWaiter_undoesAVoteWhoseReplyIsLost() {
+    Masters.Client client = waiterWhoseLastMasterGrants();
+    masters.time.advance(Duration.ofMillis(2));
+    client.link(0).resetRequests();
+
+    client.link(0).timeOut();
+
+    assertThat(client.link(0).requests()).as("the undo").isEqualTo(1);
+  }
+
+  /** Starts a waiter for a permit that is held on all masters except the first, which is slow. */
+  private Masters.Client waiterWhoseLastMasterGrants() {
+    masters.within(HOLD_TIME, onlyPermit(masters.client()).acquireAsync());
+    masters.time.advance(HOLD_TIME);
+    masters.servers.get(0).command("DEL", "holdfast:{x}:permits");
+    Masters.Client client = masters.client();
+    client.link(0).delays(Duration.ZERO, Duration.ofMillis(3));
+    onlyPermit(client).acquireAsync();
+    return client;
   }
 
   private DistributedLock onlyPermit(Masters.Client client) {

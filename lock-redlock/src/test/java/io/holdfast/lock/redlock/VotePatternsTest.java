@@ -163,7 +163,7 @@ class VotePatternsTest {
   void voteTally_doesNotDependOnTheOrderOfVotes(String pattern) {
     int[] order = IntStream.range(0, 5).toArray();
     for (int turn = 0; turn < 5; turn++) {
-      VoteTally tally = new VoteTally(new Quorum(5), /* refusalNeedsAllVotes= */ false);
+      VoteTally tally = new VoteTally(new Quorum(5));
       for (int i : order) {
         tally.record((i + turn) % 5, vote(pattern.charAt((i + turn) % 5)));
       }
