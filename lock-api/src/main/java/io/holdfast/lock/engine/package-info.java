@@ -8,6 +8,8 @@
  * only the subpackages that are listed later:
  *
  * <ol>
+ *   <li>{@code moving} is a backend over two others, for an application that moves its locks. The
+ *       other subpackages can be read without it.
  *   <li>{@code locks} has the objects that a client returns: mutexes, semaphores, elections and the
  *       other kinds.
  *   <li>{@code lease} acquires, holds, renews and releases locks, in the same way for all kinds.

@@ -26,6 +26,14 @@ public abstract class ObservationContract extends ContractKit {
     return observed.isEmpty() ? -1 : observed.get(observed.size() - 1).map(Leader::term).orElse(0L);
   }
 
+  /**
+   * Returns false during a move. Each half of a leader's lock then has a number of its own, and an
+   * observer can see one half alone while a term begins or ends.
+   */
+  protected boolean hasOneNumberPerTerm() {
+    return true;
+  }
+
   @Test
   void leader_isEmptyUntilACandidateIsElected() {
     LeaderElection election = election(client());
@@ -61,7 +69,10 @@ public abstract class ObservationContract extends ContractKit {
       }
     }
 
-    assertThat(observed).hasSize(5);
+    assertThat(observed).filteredOn(Optional::isEmpty).hasSize(3);
+    if (hasOneNumberPerTerm()) {
+      assertThat(observed).hasSize(5);
+    }
   }
 
   @Test

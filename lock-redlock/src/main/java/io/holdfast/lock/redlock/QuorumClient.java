@@ -3,6 +3,7 @@ package io.holdfast.lock.redlock;
 import io.holdfast.lock.LockOptions;
 import io.holdfast.lock.engine.DefaultLockClient;
 import io.holdfast.lock.spi.ClientRuntime;
+import io.holdfast.lock.spi.LockBackend;
 import io.holdfast.lock.spi.LockEvents;
 
 /** Adds the status of the quorum to the engine's client. */
@@ -10,9 +11,18 @@ final class QuorumClient extends DefaultLockClient implements RedLockClient {
 
   private final QuorumBackend backend;
 
+  /**
+   * Creates a client.
+   *
+   * @param outer the backend of the engine: the quorum itself, unless the locks are moving to it
+   */
   QuorumClient(
-      QuorumBackend backend, LockOptions defaults, ClientRuntime runtime, LockEvents events) {
-    super(backend, defaults, runtime, events);
+      QuorumBackend backend,
+      LockBackend outer,
+      LockOptions defaults,
+      ClientRuntime runtime,
+      LockEvents events) {
+    super(outer, defaults, runtime, events);
     this.backend = backend;
   }
 

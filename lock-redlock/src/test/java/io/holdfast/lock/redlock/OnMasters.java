@@ -90,7 +90,7 @@ abstract class OnMasters extends SharedKindsContractTest {
       JobUpdate update = new JobUpdate(expected, replacement, Duration.ofHours(1));
       return JobRecords.of(client)
           .orElseThrow()
-          .send("job", update)
+          .send("job", update, (first, second, now) -> second)
           .toCompletableFuture()
           .join()
           .record();

@@ -7,6 +7,7 @@ import io.holdfast.lock.LeaseState;
 import io.holdfast.lock.LockOptions;
 import io.holdfast.lock.LossReason;
 import io.holdfast.lock.ReleaseResult;
+import io.holdfast.lock.engine.runtime.CompositeBackend;
 import io.holdfast.lock.engine.runtime.Engine;
 import io.holdfast.lock.spi.AcquireReply;
 import io.holdfast.lock.spi.LeaseKey;
@@ -319,7 +320,8 @@ public final class ManagedLease extends PhantomReference<Lease> implements Grant
     // First, so that a release serves no later waiter of another client.
     grant.lock.requestForNextWaiter(after);
     LeaseKey key = grant.releaseKey();
-    if (reason == LossReason.GONE || hasOtherOwner(reason)) {
+    boolean isGone = reason == LossReason.GONE || hasOtherOwner(reason);
+    if (isGone && !(engine().backend instanceof CompositeBackend)) {
       after.add(() -> engine().backend.forget(key));
     } else {
       after.add(() -> engine().cleanup.release(key));

@@ -78,7 +78,8 @@ final class QuorumKinds implements Case {
     Function<@Nullable JobUpdate, JobReply> job =
         update ->
             records
-                .send("job-" + next.incrementAndGet() % JOBS, update)
+                .send(
+                    "job-" + next.incrementAndGet() % JOBS, update, (first, second, now) -> second)
                 .toCompletableFuture()
                 .join();
     for (int i = 0; i < JOBS; i++) {

@@ -56,7 +56,7 @@ record JobInstance(String name, JobRecords records, Machine machine, World world
   private CompletionStage<String> send(@Nullable JobUpdate update) {
     String before = world.judge().jobRecord();
     return records
-        .send(Worker.LOCK, update)
+        .send(Worker.LOCK, update, (first, second, now) -> second)
         .thenApply(
             reply -> {
               world.judge().jobReplied(name, before, reply.record());

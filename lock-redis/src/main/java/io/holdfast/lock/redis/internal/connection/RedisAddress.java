@@ -101,6 +101,11 @@ public final class RedisAddress {
     return String.join(",", uris.stream().map(RedisAddress::describe).toList());
   }
 
+  /** Adds the number of the database to an address for messages, unless that number is zero. */
+  public static String withDatabase(String address, int database) {
+    return database == 0 ? address : "%s (database %s)".formatted(address, database);
+  }
+
   /** Returns the address without user name and password. */
   public static String describe(RedisURI uri) {
     if (!uri.getSentinels().isEmpty()) {

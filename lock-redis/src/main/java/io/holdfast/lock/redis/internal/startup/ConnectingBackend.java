@@ -7,6 +7,7 @@ import io.holdfast.lock.LockContention;
 import io.holdfast.lock.LockList;
 import io.holdfast.lock.LockQuery;
 import io.holdfast.lock.LockReport;
+import io.holdfast.lock.engine.moving.Located;
 import io.holdfast.lock.redis.internal.protocol.RedisBackend;
 import io.holdfast.lock.spi.AcquireReply;
 import io.holdfast.lock.spi.BackendException;
@@ -50,7 +51,7 @@ import org.slf4j.LoggerFactory;
  * backend serves the requests that only read. An operator can then still inspect the locks of a
  * server that refuses writes.
  */
-final class ConnectingBackend implements LockBackend, SynchronizerBackend {
+final class ConnectingBackend implements LockBackend, SynchronizerBackend, Located {
 
   private static final Logger LOG = LoggerFactory.getLogger(ConnectingBackend.class);
   private static final Duration FIRST_BACKOFF = Duration.ofMillis(100);
@@ -61,6 +62,7 @@ final class ConnectingBackend implements LockBackend, SynchronizerBackend {
   private final @Nullable LockBackend provisional;
   private final ClientRuntime runtime;
   private final String description;
+  private final List<LockList.Source> locations;
   private final Duration requestTimeout;
   private final boolean isRetaining;
   private final CompletableFuture<LockBackend> connected = new CompletableFuture<>();
@@ -87,6 +89,7 @@ final class ConnectingBackend implements LockBackend, SynchronizerBackend {
     this.runtime = runtime;
     this.provisional = provisional;
     this.description = settings.target().address();
+    this.locations = settings.target().locations(settings.identity().keyPrefix());
     this.requestTimeout = settings.requestTimeout();
     this.isRetaining = settings.replicas() == null;
     if (provisional == null) {
@@ -184,6 +187,11 @@ final class ConnectingBackend implements LockBackend, SynchronizerBackend {
   @Override
   public String description() {
     return description;
+  }
+
+  @Override
+  public List<LockList.Source> locations() {
+    return locations;
   }
 
   @Override

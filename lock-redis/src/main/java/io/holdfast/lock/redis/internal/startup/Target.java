@@ -1,5 +1,6 @@
 package io.holdfast.lock.redis.internal.startup;
 
+import io.holdfast.lock.LockList;
 import io.holdfast.lock.redis.RedisLocks;
 import io.holdfast.lock.redis.internal.address.HostNames;
 import io.holdfast.lock.redis.internal.connection.IoThreads;
@@ -48,6 +49,15 @@ public record Target(
   /** Returns the address for messages, without credentials. */
   String address() {
     return client == null ? RedisAddress.describe(uris) : clientAddress;
+  }
+
+  /** Returns where the locks will be stored, if the URIs say so. */
+  List<LockList.Source> locations(String keyPrefix) {
+    return uris.isEmpty()
+        ? List.of()
+        : List.of(
+            new LockList.Source(
+                RedisAddress.withDatabase(address(), uris.get(0).getDatabase()), keyPrefix));
   }
 
   /**

@@ -1,0 +1,288 @@
+package io.holdfast.lock.redlock;
+
+import io.holdfast.lock.LockClient;
+import io.holdfast.lock.contract.CapacityChangeContract;
+import io.holdfast.lock.contract.Deployment;
+import io.holdfast.lock.contract.LatchContract;
+import io.holdfast.lock.contract.MixedClients;
+import io.holdfast.lock.contract.ObservationContract;
+import io.holdfast.lock.contract.SharedKindsContractTest;
+import io.holdfast.lock.redis.testing.RedisContract;
+import io.holdfast.lock.spi.LockKind.Family;
+import io.holdfast.lock.testkit.RealTime;
+import io.holdfast.server.embedded.InMemoryRedis;
+import java.lang.reflect.Method;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.extension.ExtensionContext;
+import org.junit.jupiter.api.extension.InvocationInterceptor;
+import org.junit.jupiter.api.extension.ReflectiveInvocationContext;
+
+/**
+ * The lock contract during a move, with moving clients beside old or new ones. The name of each
+ * class says in which order a test gets its clients.
+ */
+@ExtendWith(QuorumWarmUp.class)
+@DisplayName("[embedded]")
+class MovingContractIT {
+
+  private enum State {
+    OLD,
+    MOVING,
+    NEW
+  }
+
+  /** One embedded server, or a quorum of them. */
+  private record Place(List<InMemoryRedis> servers) {
+
+    static Place start(int servers) {
+      return new Place(Stream.generate(InMemoryRedis::start).limit(servers).toList());
+    }
+
+    /** The timeout of a quorum can be at most half of the lease time. */
+    LockClient connect(Supplier<LockClient> previous, Duration nodeTimeout) {
+      if (servers.size() == 1) {
+        var builder =
+            RedisContract.patient().uri(servers.get(0).uri()).connectTimeout(Duration.ofMinutes(1));
+        return (previous == null ? builder : builder.previous(previous)).connect();
+      }
+      RedLocks.Builder builder =
+          RedLocks.builder()
+              .uris(servers.stream().map(InMemoryRedis::uri).toList())
+              .nodeTimeout(nodeTimeout)
+              .longestLeaseTime(RealTime.OUTLASTS_WAITS)
+              .connectTimeout(Duration.ofMinutes(1))
+              .delayedRestart(DelayedRestart.NO_NODE);
+      return (previous == null ? builder : builder.previous(previous)).connect();
+    }
+
+    void delete(Family family, String lockName) {
+      for (InMemoryRedis server : servers) {
+        RedisContract.deleteAt(server.uri(), family, lockName);
+        if (family == Family.ELECTION && servers.size() > 1) {
+          RedisContract.deleteAt(server.uri(), Family.MUTEX, lockName);
+        }
+      }
+    }
+  }
+
+  /** Both places of a move, and its clients. */
+  private static final class Move implements AutoCloseable {
+
+    private final Place previous;
+    private final Place current;
+    final MixedClients clients;
+    final MixedClients clientsForShortLeases;
+
+    Move(int previousServers, int currentServers, State first, State second) {
+      this.previous = Place.start(previousServers);
+      this.current = Place.start(currentServers);
+      this.clients = mix(first, second, RealTime.RENEWED.leaseTime().dividedBy(2));
+      this.clientsForShortLeases = mix(first, second, Duration.ofSeconds(1));
+    }
+
+    private MixedClients mix(State first, State second, Duration nodeTimeout) {
+      return new MixedClients(
+          () -> connect(first, nodeTimeout), () -> connect(second, nodeTimeout));
+    }
+
+    private LockClient connect(State state, Duration nodeTimeout) {
+      return switch (state) {
+        case OLD -> previous.connect(null, nodeTimeout);
+        case MOVING -> current.connect(() -> connect(State.OLD, nodeTimeout), nodeTimeout);
+        case NEW -> current.connect(null, nodeTimeout);
+      };
+    }
+
+    boolean hasQuorum() {
+      return previous.servers().size() + current.servers().size() > 2;
+    }
+
+    void delete(Family family, String lockName) {
+      current.delete(family, lockName);
+      previous.delete(family, lockName);
+    }
+
+    @Override
+    public void close() {
+      clients.close();
+      previous.servers().forEach(InMemoryRedis::close);
+      current.servers().forEach(InMemoryRedis::close);
+    }
+  }
+
+  /** The contracts that hold for every move. */
+  abstract static class InMove extends SharedKindsContractTest {
+
+    private final Move move;
+
+    InMove(int previousServers, int currentServers, State first, State second) {
+      this.move = closedAfterAll(new Move(previousServers, currentServers, first, second));
+    }
+
+    @Override
+    protected Family familyOfElections() {
+      return Family.ELECTION;
+    }
+
+    @Override
+    public LockClient newClient() {
+      return move.clients.newClient();
+    }
+
+    @Override
+    public LockClient client() {
+      return move.clients.client();
+    }
+
+    @Override
+    public LockClient clientForShortLeases() {
+      return move.hasQuorum() ? move.clientsForShortLeases.newClient() : client();
+    }
+
+    @Override
+    public void takeBack(LockClient client) {
+      move.clients.takeBack(client);
+    }
+
+    @Override
+    public void delete(Family family, String lockName) {
+      move.delete(family, lockName);
+    }
+  }
+
+  abstract static class BetweenServers extends InMove {
+
+    BetweenServers(State first, State second) {
+      super(1, 1, first, second);
+    }
+
+    @Nested
+    class Latch extends LatchContract {
+      @Override
+      protected Deployment deployment() {
+        return BetweenServers.this;
+      }
+    }
+  }
+
+  /**
+   * Leaves out the tests of the order of waiters. A moving waiter joins the queue of the current
+   * side only when it has the previous half, so a new client can overtake it.
+   */
+  static final class WithoutOrder implements InvocationInterceptor {
+
+    private static final Set<String> TESTS_OF_ORDER =
+        Set.of(
+            "reader_whileAWriterWaits_isNotGrantedFirst",
+            "reader_behindAQueuedReaderAndWriter_isGrantedAfterTheWriter",
+            "largeRequest_isNotOvertakenByALaterSmallOne");
+
+    @Override
+    public void interceptTestMethod(
+        Invocation<Void> test, ReflectiveInvocationContext<Method> method, ExtensionContext context)
+        throws Throwable {
+      if (TESTS_OF_ORDER.contains(method.getExecutable().getName())) {
+        test.skip();
+      } else {
+        test.proceed();
+      }
+    }
+  }
+
+  /** An old or new client changes the capacity of one side, and reads the term of one side. */
+  @Nested
+  @Tag("slow")
+  class OnlyMoving extends BetweenServers {
+
+    OnlyMoving() {
+      super(State.MOVING, State.MOVING);
+    }
+
+    @Nested
+    class CapacityChange extends CapacityChangeContract {
+      @Override
+      protected Deployment deployment() {
+        return OnlyMoving.this;
+      }
+    }
+
+    @Nested
+    class Observation extends ObservationContract {
+      @Override
+      protected boolean hasOneNumberPerTerm() {
+        return false;
+      }
+
+      @Override
+      protected Deployment deployment() {
+        return OnlyMoving.this;
+      }
+    }
+  }
+
+  @Nested
+  class MovingThenOld extends BetweenServers {
+    MovingThenOld() {
+      super(State.MOVING, State.OLD);
+    }
+  }
+
+  @Nested
+  @Tag("slow")
+  class OldThenMoving extends BetweenServers {
+    OldThenMoving() {
+      super(State.OLD, State.MOVING);
+    }
+  }
+
+  @Nested
+  @Tag("slow")
+  @ExtendWith(WithoutOrder.class)
+  class MovingThenNew extends BetweenServers {
+    MovingThenNew() {
+      super(State.MOVING, State.NEW);
+    }
+  }
+
+  @Nested
+  @Tag("slow")
+  @ExtendWith(WithoutOrder.class)
+  class NewThenMoving extends BetweenServers {
+    NewThenMoving() {
+      super(State.NEW, State.MOVING);
+    }
+  }
+
+  @Nested
+  @Tag("slow")
+  class ToQuorumMovingThenOld extends InMove {
+    ToQuorumMovingThenOld() {
+      super(1, 3, State.MOVING, State.OLD);
+    }
+  }
+
+  @Nested
+  @Tag("slow")
+  @ExtendWith(WithoutOrder.class)
+  class ToQuorumNewThenMoving extends InMove {
+    ToQuorumNewThenMoving() {
+      super(1, 3, State.NEW, State.MOVING);
+    }
+  }
+
+  @Nested
+  @Tag("slow")
+  class FromQuorumOldThenMoving extends InMove {
+    FromQuorumOldThenMoving() {
+      super(3, 1, State.OLD, State.MOVING);
+    }
+  }
+}
