@@ -1,8 +1,10 @@
 package io.holdfast.lock.spring.actuate;
 
+import io.holdfast.lock.LockAdmin;
 import io.holdfast.lock.LockClient;
 import io.holdfast.lock.LockUnavailableException;
 import io.holdfast.lock.engine.locks.HealthCheck;
+import io.holdfast.lock.engine.moving.MovingBackend;
 import io.holdfast.lock.redlock.NodeStatus;
 import io.holdfast.lock.redlock.QuorumStatus;
 import io.holdfast.lock.redlock.RedLockClient;
@@ -50,6 +52,9 @@ record LockHealth(State state, Map<String, @Nullable Object> details) {
   }
 
   private static State check(LockClient client, Map<String, @Nullable Object> details) {
+    adminOf(client)
+        .flatMap(MovingBackend::previousAddressOf)
+        .ifPresent(address -> details.put("movingFrom", address));
     if (client instanceof RedLockClient quorum) {
       QuorumStatus status = quorum.status();
       describe(status, details);
@@ -63,12 +68,14 @@ record LockHealth(State state, Map<String, @Nullable Object> details) {
     return State.UP;
   }
 
-  /** Uses the admin, because a wrapper of the client usually returns that of its target. */
   private static Optional<HealthCheck> checkOf(LockClient client) {
+    return adminOf(client).flatMap(HealthCheck::of);
+  }
+
+  /** Uses the admin, because a wrapper of the client usually returns that of its target. */
+  private static Optional<LockAdmin> adminOf(LockClient client) {
     try {
-      return Optional.ofNullable(client.admin())
-          .map(RefreshingLockProxy::unwrap)
-          .flatMap(HealthCheck::of);
+      return Optional.ofNullable(client.admin()).map(RefreshingLockProxy::unwrap);
     } catch (UnsupportedOperationException hidden) {
       return Optional.empty();
     }

@@ -1,6 +1,7 @@
 package io.holdfast.lock.spring.autoconfigure;
 
 import io.holdfast.lock.spring.MistakePolicy;
+import io.holdfast.lock.spring.autoconfigure.LockProperties.Previous;
 import io.holdfast.lock.spring.internal.connection.JedisWarning;
 import io.holdfast.lock.spring.internal.mistakes.Mistakes;
 import io.holdfast.lock.spring.internal.settings.ConditionalOnSwitch;
@@ -21,6 +22,7 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.ssl.SslBundles;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.ImportRuntimeHints;
@@ -37,7 +39,7 @@ import org.springframework.util.ReflectionUtils;
  * register them in any order, and without the conditions of the class that imports them.
  */
 @ConditionalOnSwitch(Switch.LOCKS)
-@EnableConfigurationProperties(LockProperties.class)
+@EnableConfigurationProperties({LockProperties.class, Previous.class})
 @ImportRuntimeHints(LockRuntimeHints.class)
 // The order matters: each of these applies only if the earlier ones have not created a client.
 @Import({
@@ -57,6 +59,7 @@ class LockClientConfiguration {
 
   private static final Logger LOG = LoggerFactory.getLogger(LockClientConfiguration.class);
   private static final String CREDENTIALS = "lockRedisCredentials";
+  private static final String PREVIOUS_CREDENTIALS = "previousLockRedisCredentials";
 
   @Bean
   @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
@@ -107,29 +110,47 @@ class LockClientConfiguration {
       ConfigurableListableBeanFactory beans) {
     PropertyCheck.check(properties, environment, beans);
     String owner = properties.owner();
-    return new LockClientFactory(
-        early.context(),
-        properties,
-        owner != null
-            ? owner
-            : DefaultOwnerName.of(environment.getProperty("spring.application.name")),
-        Binder.get(environment).bind("holdfast.lock.key-prefix", String.class).isBound(),
-        instrumentation.getIfAvailable(() -> LockClientBuilderCustomizer.NONE),
-        credentials.getIfAvailable(() -> adaptCredentials(beans)));
+    LockClientFactory factory =
+        new LockClientFactory(
+            early.context(),
+            properties,
+            owner != null
+                ? owner
+                : DefaultOwnerName.of(environment.getProperty("spring.application.name")),
+            Binder.get(environment).bind("holdfast.lock.key-prefix", String.class).isBound(),
+            instrumentation.getIfAvailable(() -> LockClientBuilderCustomizer.NONE),
+            credentials.getIfAvailable(() -> adaptCredentials(beans, CREDENTIALS)));
+    Previous previous = beans.getBean(Previous.class);
+    if (previous.isMoving()) {
+      factory.moveFrom(
+          previous,
+          previousCredentials(beans),
+          beans.getBeanProvider(SslBundles.class)::getIfAvailable);
+    }
+    return factory;
+  }
+
+  private static @Nullable RedisCredentialsProvider previousCredentials(BeanFactory beans) {
+    return beans.containsBean(PREVIOUS_CREDENTIALS)
+            && beans.isTypeMatch(PREVIOUS_CREDENTIALS, RedisCredentialsProvider.class)
+            && beans.getBean(PREVIOUS_CREDENTIALS) instanceof RedisCredentialsProvider provider
+        ? provider
+        : adaptCredentials(beans, PREVIOUS_CREDENTIALS);
   }
 
   /**
    * Converts a bean that has only the supertype {@code CredentialsProvider} of Lettuce 7.9. Uses
    * reflection, because the starter is compiled against Lettuce 6.
    */
-  private static @Nullable RedisCredentialsProvider adaptCredentials(BeanFactory beans) {
+  private static @Nullable RedisCredentialsProvider adaptCredentials(
+      BeanFactory beans, String name) {
     Class<RedisCredentialsProvider> type = RedisCredentialsProvider.class;
-    if (!beans.containsBean(CREDENTIALS) || beans.isTypeMatch(CREDENTIALS, type)) {
+    if (!beans.containsBean(name) || beans.isTypeMatch(name, type)) {
       return null;
     }
     Method adapt = ClassUtils.getMethodIfAvailable(type, "adapt", (Class<?>[]) null);
-    if (adapt != null && beans.isTypeMatch(CREDENTIALS, adapt.getParameterTypes()[0])) {
-      Object bean = beans.getBean(CREDENTIALS);
+    if (adapt != null && beans.isTypeMatch(name, adapt.getParameterTypes()[0])) {
+      Object bean = beans.getBean(name);
       boolean isNullBean = !adapt.getParameterTypes()[0].isInstance(bean);
       return isNullBean ? null : type.cast(ReflectionUtils.invokeMethod(adapt, null, bean));
     }
@@ -137,8 +158,8 @@ class LockClientConfiguration {
     LOG.warn(
         "Locks do not use the bean {}, because its type is {}. Declare it as a"
             + " RedisCredentialsProvider",
-        CREDENTIALS,
-        ResolvableType.forClass(beans.getType(CREDENTIALS)));
+        name,
+        ResolvableType.forClass(beans.getType(name)));
     return null;
   }
 }

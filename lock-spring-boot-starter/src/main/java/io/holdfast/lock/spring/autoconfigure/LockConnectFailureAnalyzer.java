@@ -15,6 +15,13 @@ final class LockConnectFailureAnalyzer extends AbstractFailureAnalyzer<BackendEx
     }
     String message =
         String.valueOf(cause.getMessage()).replace("Cannot connect the lock client: ", "");
+    if (message.startsWith("The previous side")) {
+      return new FailureAnalysis(
+          message,
+          "Start that Redis, or correct holdfast.lock.previous.*. Remove these properties only when"
+              + " no instance uses the previous side alone.",
+          cause);
+    }
     if (message.startsWith("Unsafe Redis configuration")) {
       return new FailureAnalysis(
           message,

@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.ConstructorBinding;
 import org.springframework.boot.context.properties.bind.DefaultValue;
+import org.springframework.util.StringUtils;
 
 /**
  * The properties of an application's locks.
@@ -362,6 +363,68 @@ public record LockProperties(
       @DefaultValue("every-node") DelayedRestart delayedRestart,
       @DefaultValue("true") boolean fencing,
       @DefaultValue("10s") Duration connectTimeout) {}
+
+  /**
+   * Where the locks were before a move. While these properties are set, each lock is held in both
+   * places. Spring finds the nested properties only if this type is declared beside their types.
+   *
+   * @param keyPrefix Key prefix before the move. Required during a move, even if it does not
+   *     change.
+   * @param redis Redis deployment before the move.
+   * @param redlock Quorum before the move.
+   */
+  @ConfigurationProperties(Previous.PREFIX)
+  record Previous(
+      @Nullable String keyPrefix, @DefaultValue Redis redis, @DefaultValue RedLock redlock) {
+
+    static final String PREFIX = "holdfast.lock.previous";
+
+    boolean isMoving() {
+      return hasRedis() || hasQuorum() || StringUtils.hasLength(keyPrefix);
+    }
+
+    boolean hasQuorum() {
+      return !redlock.nodes().isEmpty();
+    }
+
+    private boolean hasRedis() {
+      return StringUtils.hasLength(redis.uri()) || !redis.clusterNodes().isEmpty();
+    }
+
+    /**
+     * Returns the properties of the previous client.
+     *
+     * @throws LockSetupException if the prefix or the address is missing. A default could be wrong,
+     *     and a lock could then have two holders without any sign of it
+     */
+    LockProperties applyTo(LockProperties current) {
+      if (keyPrefix == null || keyPrefix.isEmpty()) {
+        throw new LockSetupException(
+            PREFIX + ".key-prefix is missing.",
+            "Set it to the prefix of the old instances, even if the prefix does not change. If they"
+                + " have not set one, it is 'holdfast'.");
+      }
+      if (hasRedis() == hasQuorum()) {
+        throw new LockSetupException(
+            PREFIX + (hasRedis() ? " has both a Redis and a quorum." : " has no address."),
+            ("Set one of %1$s.redis.uri, %1$s.redis.cluster-nodes and %1$s.redlock.nodes, even if"
+                    + " the address does not change. If the locks do not move, remove %1$s.*.")
+                .formatted(PREFIX));
+      }
+      return new LockProperties(
+          current.enabled(),
+          current.embedded(),
+          keyPrefix,
+          current.owner(),
+          current.leaseTime(),
+          current.waitTime(),
+          current.maxHold(),
+          redis,
+          redlock,
+          current.annotation(),
+          current.shutdown());
+    }
+  }
 
   /**
    * Settings of annotated methods.

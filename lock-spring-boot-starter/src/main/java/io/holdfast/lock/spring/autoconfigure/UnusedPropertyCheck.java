@@ -1,6 +1,7 @@
 package io.holdfast.lock.spring.autoconfigure;
 
 import io.holdfast.lock.spring.LockAdvisor;
+import io.holdfast.lock.spring.autoconfigure.LockProperties.Previous;
 import io.holdfast.lock.spring.internal.settings.TestLocks;
 import java.util.List;
 import java.util.Locale;
@@ -76,8 +77,8 @@ final class UnusedPropertyCheck {
       // The locks stay, because instances of an earlier build may still hold theirs there.
       LOG.error(
           "Locks use {}, although the properties ask for {}. Instances that use {} can hold the"
-              + " same lock at the same time. {}. That moves the locks, so stop all instances"
-              + " before the first new one starts",
+              + " same lock at the same time. {}. That moves the locks, so deploy it as"
+              + " docs/moving.md describes",
           inUse,
           requested,
           requested,
@@ -95,7 +96,12 @@ final class UnusedPropertyCheck {
       case APPLICATION_REDIS -> checkOneRedis(reason, "redlock.", "redis.ssl.", "redis.sentinel.");
       case OWN_CLIENT ->
           warn(
-              reason, List.of("key-prefix", "owner", "fail-fast", "redis.", "redlock."), KEEP_BOTH);
+              reason,
+              List.of("key-prefix", "owner", "fail-fast", "redis.", "redlock.", "previous."),
+              KEEP_BOTH);
+    }
+    if (inUse != LockDeployment.OWN_CLIENT && inUse != LockDeployment.EMBEDDED) {
+      checkPrevious(beans.getBean(Previous.class));
     }
     if (hasOwnDetails(inUse)) {
       String ownBean = "the application has its own bean with connection details";
@@ -109,6 +115,16 @@ final class UnusedPropertyCheck {
       warn(
           isChosenByBean ? reason : reason + ", and only the exact value 'true' moves them",
           "embedded");
+    }
+  }
+
+  private void checkPrevious(Previous previous) {
+    if (!previous.isMoving()) {
+      warn(Previous.PREFIX + " has no key prefix and no address", "previous.");
+    } else if (previous.hasQuorum()) {
+      warn("the previous side is a quorum", "previous.redis.");
+    } else {
+      warn("the previous side is not a quorum", "previous.redlock.");
     }
   }
 
@@ -163,6 +179,11 @@ final class UnusedPropertyCheck {
     }
   }
 
+  private static String counterpartOf(String name) {
+    String side = name.startsWith("previous.") ? "previous." : "";
+    return side + COUNTERPARTS.getOrDefault(name.substring(side.length()), "");
+  }
+
   /** Logs those of the properties that are set. A name that ends with a dot is a group. */
   private void warn(String reason, String... names) {
     warn(reason, List.of(names), "Remove what the application does not read itself");
@@ -172,7 +193,7 @@ final class UnusedPropertyCheck {
     List<String> unused =
         set.stream()
             .filter(name -> names.stream().anyMatch(name::startsWith))
-            .filter(name -> !set.contains(COUNTERPARTS.getOrDefault(name, "")))
+            .filter(name -> !set.contains(counterpartOf(name)))
             .map(name -> KnownProperty.PREFIX + "." + name)
             .sorted()
             .toList();

@@ -68,7 +68,10 @@ class ConfigurationMetadataTest {
   @ParameterizedTest
   @MethodSource("properties")
   void property_hasADefaultValue_unlessItIsOptional(Map<String, Object> property) {
-    boolean expected = !WITHOUT_DEFAULT.contains(property.get("name"));
+    String name = (String) property.get("name");
+    boolean expected =
+        !name.equals("holdfast.lock.previous.key-prefix")
+            && !WITHOUT_DEFAULT.contains(name.replace(".previous.", "."));
     assertThat(property.get("defaultValue") != null).isEqualTo(expected);
   }
 

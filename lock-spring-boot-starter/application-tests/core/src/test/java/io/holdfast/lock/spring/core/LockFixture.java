@@ -65,11 +65,22 @@ public abstract class LockFixture {
 
   /** Connects a client that waits for a server on a busy machine. */
   public static LockClient connect(String uri) {
+    return patient(uri).connect();
+  }
+
+  /** Connects a client that moves its locks from the default key prefix to another one. */
+  public static LockClient connectMoving(String uri) {
+    return patient(uri)
+        .keyPrefix("moved")
+        .previous(patient(uri).keyPrefix("holdfast")::connect)
+        .connect();
+  }
+
+  private static RedisLocks.Builder patient(String uri) {
     return RedisLocks.builder()
         .uri(uri)
         .requestTimeout(Duration.ofSeconds(30))
-        .connectTimeout(Duration.ofMinutes(2))
-        .connect();
+        .connectTimeout(Duration.ofMinutes(2));
   }
 
   public static InMemoryRedis redis() {

@@ -116,6 +116,25 @@ class HealthTest extends LockFixture {
             });
   }
 
+  @Test
+  void health_duringAMove_showsTheMoveAndNeedsThePreviousSide() {
+    single()
+        .withPropertyValues(
+            "holdfast.lock.previous.key-prefix=holdfast",
+            "holdfast.lock.previous.redis.uri=" + servers.get(1).uri(),
+            "holdfast.lock.previous.redis.request-timeout=30s")
+        .run(
+            context -> {
+              assertThat(health(context))
+                  .startsWith("UP")
+                  .contains("movingFrom=" + servers.get(1).uri());
+              run(1, "CONFIG SET min-replicas-to-write 1");
+              assertThat(health(context))
+                  .startsWith("DOWN")
+                  .contains("the previous side", "NOREPLICAS");
+            });
+  }
+
   /** Wraps the client bean, as an aspect or a decorator does. */
   private static BeanPostProcessor wrapper(MethodInterceptor advice) {
     return new BeanPostProcessor() {

@@ -454,6 +454,34 @@ class LocksEndpointTest extends LockFixture {
   }
 
   @Test
+  @Tag("slow")
+  void duringAMove_listsAndReleasesTheLocksOfBothSides() throws Exception {
+    try (ConfigurableApplicationContext moving =
+            start(
+                UNRESTRICTED,
+                "holdfast.lock.key-prefix=moved",
+                "holdfast.lock.previous.key-prefix=holdfast",
+                "holdfast.lock.previous.redis.uri=" + redis().uri(),
+                "holdfast.lock.previous.redis.request-timeout=30s",
+                "holdfast.lock.previous.redis.connect-timeout=2m");
+        Lease old = hold(readOnly, "move:old");
+        Lease own = hold(moving, "move:own")) {
+      assertWithAllReplies(
+          () ->
+              assertThat(call(moving, "GET", "?all=true&prefix=move:").list("locks"))
+                  .extracting("lock")
+                  .containsExactly(old.lockName(), own.lockName()));
+      assertThat(call(moving, "GET", "?jobs=true").list("jobs").get(0)).containsKey("lastRun");
+
+      for (Lease lease : List.of(old, own)) {
+        String path = "/" + lease.lockName();
+        assertThat(call(moving, "DELETE", path).json()).containsEntry("outcome", "FREED");
+        assertThat(call(moving, "GET", path).map("inRedis")).containsEntry("owner", null);
+      }
+    }
+  }
+
+  @Test
   void locksOfAll_withoutAValue_areReturnedToo() throws Exception {
     assertThat(call(unrestricted, "GET", "?all").json()).containsEntry("writable", true);
   }

@@ -187,6 +187,8 @@ class AllPropertiesTest {
     }
     assertThat(documented)
         .filteredOn(name -> name.startsWith(PREFIX))
+        // The previous side of a move has the same types, and MovingTest has its effects.
+        .map(name -> name.replace(PREFIX + "previous.", PREFIX))
         .hasSameElementsAs(rows().stream().map(row -> PREFIX + row.name()).toList());
   }
 

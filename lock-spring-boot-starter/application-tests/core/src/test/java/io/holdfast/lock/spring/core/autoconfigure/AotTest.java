@@ -3,9 +3,11 @@ package io.holdfast.lock.spring.core.autoconfigure;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.server.embedded.InMemoryRedis;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -61,6 +63,23 @@ class AotTest {
   void address_afterABuildWithoutAnyRedis_isUsed(CapturedOutput output) throws Exception {
     assertThat(buildAndRun(addressOfLocks)).startsWith("locked at [locks/holdfast:{report}]");
     assertThat(output).doesNotContain("ERROR");
+  }
+
+  @Test
+  @Tag("slow")
+  void previous_thatTheBuildLacked_isUsed() throws Exception {
+    Map<String, String> move = new HashMap<>(addressOfLocks);
+    move.put("HOLDFAST_LOCK_PREVIOUS_KEYPREFIX", "old");
+    move.put("HOLDFAST_LOCK_PREVIOUS_REDIS_URI", cache.uri());
+    move.put("HOLDFAST_LOCK_PREVIOUS_REDIS_REQUESTTIMEOUT", "30s");
+
+    assertThat(buildAndRun(move, "holdfast.lock.redis.uri=any"))
+        .startsWith("locked at [cache/old:{report}, locks/holdfast:{report}]");
+    // A native image binds the properties only if the build has registered their constructor.
+    try (Stream<Path> files = Files.walk(folder.resolve("classes/META-INF/native-image"))) {
+      assertThat(files.filter(Files::isRegularFile))
+          .anySatisfy(hints -> assertThat(hints).content().contains("LockProperties$Previous"));
+    }
   }
 
   @Test

@@ -78,6 +78,25 @@ class SslBundleTest extends LockFixture {
   }
 
   @Test
+  void previousSideOfAMove_usesItsBundle() {
+    withBundle(store)
+        .withPropertyValues(
+            "holdfast.lock.redis.uri=" + redis().uri(),
+            "holdfast.lock.key-prefix=shop",
+            "holdfast.lock.previous.key-prefix=holdfast",
+            "holdfast.lock.previous.redis.uri=" + front.uri(),
+            "holdfast.lock.previous.redis.request-timeout=30s",
+            "holdfast.lock.previous.redis.connect-timeout=2m",
+            "holdfast.lock.previous.redis.ssl.bundle=locks")
+        .run(
+            context -> {
+              try (Lease lease = context.getBean(LockClient.class).lock("moving").acquire()) {
+                assertThat(isFree(lease.lockName())).isFalse();
+              }
+            });
+  }
+
+  @Test
   void jedisFactory_givesLocksItsBundle() {
     withRedisOfBoot(withBundle(store), URI.create(front.uri()).getPort())
         .withPropertyValues(

@@ -1,0 +1,257 @@
+package io.holdfast.lock.spring.core.connection;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.holdfast.lock.Lease;
+import io.holdfast.lock.LockClient;
+import io.holdfast.lock.LockList;
+import io.holdfast.lock.spring.core.LockFixture;
+import io.holdfast.server.embedded.InMemoryRedis;
+import io.lettuce.core.RedisCredentialsProvider;
+import io.lettuce.core.StaticCredentialsProvider;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.springframework.boot.test.context.assertj.AssertableApplicationContext;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
+
+/** The properties of a move. The fixture's server is the previous side. */
+@Tag("ci")
+@ExtendWith(OutputCaptureExtension.class)
+@SuppressWarnings("deprecation") // Lettuce 6 has only RedisCredentialsProvider.
+class MovingTest extends LockFixture {
+
+  private static final String PREVIOUS = "holdfast.lock.previous.";
+  private static final String OLD_PREFIX = PREVIOUS + "key-prefix=holdfast";
+
+  private static List<InMemoryRedis> servers;
+
+  @BeforeAll
+  static void startServers() {
+    servers = Stream.generate(InMemoryRedis::start).limit(3).toList();
+  }
+
+  @AfterAll
+  static void stopServers() {
+    servers.forEach(InMemoryRedis::close);
+  }
+
+  private static String nodes() {
+    return String.join(",", servers.stream().map(InMemoryRedis::uri).toList());
+  }
+
+  private static String oldUri() {
+    return PREVIOUS + "redis.uri=" + redis().uri();
+  }
+
+  private static ApplicationContextRunner from(String... previous) {
+    return bare()
+        .withPropertyValues(
+            PREVIOUS + "redis.request-timeout=30s",
+            PREVIOUS + "redis.connect-timeout=2m",
+            PREVIOUS + "redlock.node-timeout=10s",
+            PREVIOUS + "redlock.connect-timeout=2m")
+        .withPropertyValues(previous);
+  }
+
+  private static ApplicationContextRunner toNewServer(String... previous) {
+    return from(previous).withPropertyValues("holdfast.lock.redis.uri=" + servers.get(0).uri());
+  }
+
+  private static void assertHeldOnBothSides(AssertableApplicationContext context)
+      throws InterruptedException {
+    try (LockClient newInstance = connect(servers.get(0).uri());
+        Lease lease = context.getBean(LockClient.class).lock("order").acquire()) {
+      assertThat(isFree(lease.lockName())).isFalse();
+      assertThat(newInstance.admin().inspect(lease.lockName()).owner()).isNotNull();
+    }
+  }
+
+  @Test
+  void toAnotherRedis_locksOnBothSides(CapturedOutput output) {
+    toNewServer(OLD_PREFIX, oldUri()).run(MovingTest::assertHeldOnBothSides);
+
+    assertThat(output).doesNotContain("There is no property", "does not use");
+  }
+
+  @Test
+  void toTheApplicationsRedis_locksOnBothSides() {
+    withRedisOfBoot(from(OLD_PREFIX, oldUri()), servers.get(0).port())
+        .run(MovingTest::assertHeldOnBothSides);
+  }
+
+  @Test
+  void toAQuorum_locksOnBothSides() {
+    from(OLD_PREFIX, oldUri())
+        .withPropertyValues(
+            "holdfast.lock.redlock.nodes=" + nodes(),
+            "holdfast.lock.redlock.delayed-restart=no-node")
+        .run(
+            context -> {
+              try (Lease lease = context.getBean(LockClient.class).lock("order").acquire()) {
+                assertThat(isFree(lease.lockName())).isFalse();
+                assertThat(lease.guarantee().servers()).isGreaterThan(1);
+              }
+            });
+  }
+
+  @Test
+  void fromAQuorum_acceptsRetainForTheNewRedis() {
+    from(OLD_PREFIX, PREVIOUS + "redlock.nodes=" + nodes())
+        .withPropertyValues(
+            PREVIOUS + "redlock.delayed-restart=no-node",
+            "holdfast.lock.redis.uri=" + redis().uri(),
+            "holdfast.lock.retain=1m")
+        .run(
+            context -> {
+              try (Lease lease = context.getBean(LockClient.class).lock("order").acquire()) {
+                assertThat(isFree(lease.lockName())).isFalse();
+                assertThat(lease.guarantee().servers()).isGreaterThan(1);
+              }
+            });
+  }
+
+  @Test
+  void admin_listsAndReleasesBothHalves() {
+    toNewServer(OLD_PREFIX, oldUri())
+        .run(
+            context -> {
+              LockClient locks = context.getBean(LockClient.class);
+              try (Lease old = holdElsewhere("list:old");
+                  Lease own = locks.lock("list:own").acquire()) {
+                assertThat(locks.admin().list("list:", 10).locks())
+                    .map(LockList.Entry::lockName)
+                    .containsExactly(old.lockName(), own.lockName());
+
+                locks.admin().forceRelease(own.lockName());
+
+                assertThat(locks.admin().inspect(own.lockName()).owner()).isNull();
+              }
+            });
+  }
+
+  @Test
+  void shutdown_releasesThePreviousHalf() {
+    toNewServer(OLD_PREFIX, oldUri())
+        .run(context -> context.getBean(LockClient.class).election("feed").campaign(term -> {}));
+
+    assertThat(rival().election("feed").leader()).isEmpty();
+  }
+
+  @Test
+  void credentialBeans_eachApplyToTheirSide() {
+    try (InMemoryRedis old = InMemoryRedis.builder().config("requirepass", "old").start();
+        InMemoryRedis next = InMemoryRedis.builder().config("requirepass", "new").start()) {
+      from(OLD_PREFIX, PREVIOUS + "redis.uri=redis://127.0.0.1:" + old.port())
+          .withPropertyValues("holdfast.lock.redis.uri=redis://127.0.0.1:" + next.port())
+          .withBean("lockRedisCredentials", RedisCredentialsProvider.class, () -> login("new"))
+          .withBean(
+              "previousLockRedisCredentials", RedisCredentialsProvider.class, () -> login("old"))
+          .run(context -> context.getBean(LockClient.class).lock("order").withLease(lease -> {}));
+    }
+  }
+
+  private static RedisCredentialsProvider login(String password) {
+    return new StaticCredentialsProvider(null, password.toCharArray());
+  }
+
+  @Test
+  void embeddedServer_ignoresThePreviousSide() {
+    from(OLD_PREFIX, oldUri(), "holdfast.lock.embedded=true")
+        .run(
+            context -> {
+              try (Lease lease = context.getBean(LockClient.class).lock("order").acquire()) {
+                assertThat(isFree(lease.lockName())).isTrue();
+              }
+            });
+  }
+
+  // ---- refusals
+
+  @Test
+  void missingPrefix_isRefused() {
+    toNewServer(oldUri())
+        .run(context -> assertRejected(context, PREVIOUS + "key-prefix is missing", "'holdfast'"));
+  }
+
+  @Test
+  void missingAddress_isRefused() {
+    toNewServer(OLD_PREFIX)
+        .run(context -> assertRejected(context, "has no address", PREVIOUS + "redis.uri"));
+  }
+
+  @Test
+  void twoAddresses_areRefused() {
+    toNewServer(OLD_PREFIX, oldUri(), PREVIOUS + "redlock.nodes=" + nodes())
+        .run(context -> assertRejected(context, "both a Redis and a quorum", "Set one of"));
+  }
+
+  @Test
+  void samePlace_isRefusedHoweverTheCurrentSideIsNamed() {
+    ApplicationContextRunner moving =
+        from(OLD_PREFIX, PREVIOUS + "redis.uri=" + servers.get(0).uri());
+    for (ApplicationContextRunner same :
+        List.of(
+            moving.withPropertyValues("holdfast.lock.redis.uri=" + servers.get(0).uri()),
+            moving.withPropertyValues("holdfast.lock.redlock.nodes=" + nodes()),
+            withRedisOfBoot(moving, servers.get(0).port()))) {
+      same.run(context -> assertRejected(context, "with the same key prefix", "moving.md"));
+    }
+  }
+
+  @Test
+  void invalidPreviousUri_namesThePreviousPropertyWithoutThePassword(CapturedOutput output) {
+    toNewServer(OLD_PREFIX, PREVIOUS + "redis.uri=rediz://:secret@old")
+        .run(context -> assertRejected(context, "The previous side", PREVIOUS + "redis.*"));
+
+    assertThat(output).doesNotContain("secret");
+  }
+
+  @Test
+  void wrongPreviousPassword_namesThatSideWithoutThePassword(CapturedOutput output) {
+    toNewServer(OLD_PREFIX, oldUri().replace("://", "://nobody:secret@"))
+        .run(
+            context ->
+                assertThat(context)
+                    .getFailure()
+                    .hasStackTraceContaining("The previous side of the move"));
+
+    assertThat(output).doesNotContain("secret");
+  }
+
+  // ---- warnings
+
+  @Test
+  void previousSettingsWithoutAMove_areNamed(CapturedOutput output) {
+    application().withPropertyValues(PREVIOUS + "redis.ssl.bundle=old").run(context -> {});
+
+    assertThat(output).contains("does not use " + PREVIOUS + "redis.ssl.bundle");
+  }
+
+  @Test
+  void ownClient_whichDoesNotMove_isNamed(CapturedOutput output) {
+    bare()
+        .withPropertyValues(OLD_PREFIX, oldUri())
+        .withBean(LockClient.class, () -> connect(servers.get(0).uri()))
+        .run(context -> {});
+
+    assertThat(output).contains("does not use " + PREVIOUS + "key-prefix");
+  }
+
+  @Test
+  void wrongPreviousPrefix_isNamed(CapturedOutput output) {
+    toNewServer(PREVIOUS + "key-prefix=shpo", oldUri())
+        .run(
+            context ->
+                await()
+                    .untilAsserted(
+                        () -> assertThat(output).contains("No other client uses", "'shpo'")));
+  }
+}
