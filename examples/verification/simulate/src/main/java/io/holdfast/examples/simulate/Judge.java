@@ -38,6 +38,7 @@ final class Judge {
   private final List<Waiting> waiting = new ArrayList<>();
   private final List<Waiting> justTimedOut = new ArrayList<>();
   private final Set<Integer> jobTimes = new HashSet<>();
+  private final List<Grant> downgrading = new ArrayList<>();
   private String jobRecord = "";
   private long mutexFreeSinceNanos;
   private int granted;
@@ -109,7 +110,7 @@ final class Judge {
   }
 
   private void compare(Grant grant, Grant other) {
-    if (other.isBelieved()) {
+    if (other.isBelieved() && !(grant.want() == Want.READER && downgrading.contains(other))) {
       overlap(
           "%s was granted %s while %s holds %s for another %.3f ms"
               .formatted(
@@ -126,6 +127,11 @@ final class Judge {
               .formatted(
                   grant.client(), grant.want(), grant.token(), other.client(), other.token()));
     }
+  }
+
+  /** Called when a writer admits readers, which one server grants before the writer has a reply. */
+  void admitsReaders(Grant writer) {
+    downgrading.add(writer);
   }
 
   /** Checks that compatible leases do not take more permits than exist. */

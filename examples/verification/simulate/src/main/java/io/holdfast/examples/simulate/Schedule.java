@@ -87,7 +87,11 @@ record Schedule(
     /** The same for a semaphore. */
     PERMITS(READERS.faults),
     /** The record of a job, while the masters are emptied in a rolling restart. */
-    JOBS(2, 3, 4, 5, 6, 7, 8, 9, 10, 15, 16);
+    JOBS(2, 3, 4, 5, 6, 7, 8, 9, 10, 15, 16),
+    /** All kinds of locks while they move to another server or quorum: see {@link MovePlan}. */
+    MOVING(1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 13, 14, 15, 16),
+    /** The same for a job. */
+    MOVING_JOBS(MOVING.faults);
 
     @SuppressWarnings("ImmutableEnumChecker") // Nothing changes the array.
     private final int[] faults;
@@ -106,6 +110,10 @@ record Schedule(
     /** Returns whether the schedule uses a quorum for something other than a mutex. */
     boolean isQuorumKind() {
       return this == READERS || this == PERMITS || this == JOBS;
+    }
+
+    boolean isMoving() {
+      return this == MOVING || this == MOVING_JOBS;
     }
 
     Kind(int... faults) {
@@ -370,6 +378,9 @@ record Schedule(
 
   /** Returns whether the server reports changed keys. Half of those without TIME do not. */
   boolean hasTracking() {
+    if (kind.isMoving()) {
+      return seed % 7 == 0; // Only a few, because such a server takes long to start.
+    }
     return !isServerless || seed % 2 == 0 || kind == Kind.ONE_SERVER_DELETED;
   }
 
@@ -435,8 +446,16 @@ record Schedule(
     return 4L * Fault.TimeoutBurst.CALLS * requestNanos();
   }
 
+  /** Returns the sides and steps of a schedule that moves the locks. */
+  MovePlan movePlan() {
+    return MovePlan.of(seed, kind, scale);
+  }
+
   /** Returns the number of masters. */
   int masters() {
+    if (kind.isMoving()) {
+      return movePlan().masters();
+    }
     if (kind.isQuorumKind()) {
       return seed / 12 % 2 == 0 ? 3 : QUORUM;
     }
@@ -449,7 +468,7 @@ record Schedule(
    *
    * <p>Source: Groce et al., "Swarm Testing", ISSTA 2012.
    */
-  private static int[] swarm(SplittableRandom random, Kind kind) {
+  static int[] swarm(SplittableRandom random, Kind kind) {
     int[] swarm = new int[random.nextInt(1, 5)];
     for (int i = 0; i < swarm.length; i++) {
       swarm[i] = kind.faults[random.nextInt(kind.faults.length)];
@@ -457,7 +476,7 @@ record Schedule(
     return swarm;
   }
 
-  private static Fault fault(int number, SplittableRandom random, int master, int scale) {
+  static Fault fault(int number, SplittableRandom random, int master, int scale) {
     int client = random.nextInt(CLIENTS);
     long little = random.nextLong(MILLI, 10 * MILLI);
     long longer = random.nextLong(MILLI, 100 * MILLI) * scale;
@@ -485,6 +504,9 @@ record Schedule(
 
   /** Returns how long clients compete for the lock. */
   long lengthNanos() {
+    if (kind.isMoving()) {
+      return movePlan().lengthNanos();
+    }
     if (isRollingRestart()) {
       return (masters() + 1) * RESTART_STEP_NANOS;
     }
@@ -498,12 +520,14 @@ record Schedule(
 
   /** Returns how long a client may retain a mutex; a quorum does not support it. */
   Duration retention() {
-    return kind.isOneServer() ? leaseTime().multipliedBy(3) : Duration.ZERO;
+    boolean isRetained =
+        kind.isOneServer() || (kind == Kind.MOVING && hasTracking() && !movePlan().hasQuorum());
+    return isRetained ? leaseTime().multipliedBy(3) : Duration.ZERO;
   }
 
   /** Returns whether the clients of a quorum set their node timeout, as a quarter of them do. */
   boolean hasFixedNodeTimeout() {
-    return seed % 4 == 1;
+    return seed % 4 == 1 && !kind.isMoving();
   }
 
   /** Returns how long one request to a quorum may take: its votes, and then its fencing token. */

@@ -55,7 +55,7 @@ final class Worker {
     this.locks = locks;
     this.world = world;
     this.random = random;
-    this.isRetaining = world.schedule().kind().isOneServer() && random.nextBoolean();
+    this.isRetaining = !world.schedule().retention().isZero() && random.nextBoolean();
   }
 
   Machine machine() {
@@ -90,8 +90,21 @@ final class Worker {
     return waiting == 0 && holding == 0;
   }
 
+  boolean uses(LockClient client) {
+    return client == locks && !closed;
+  }
+
+  /** Runs the job for a time, if its record allows that. */
+  void callJob(int time) {
+    if (world.schedule().kind() == Schedule.Kind.MOVING_JOBS) {
+      new MovingJob(name, locks, machine, world).call(time);
+    } else {
+      job().call(time);
+    }
+  }
+
   /** Returns a new instance of the job on this client. */
-  JobInstance job() {
+  private JobInstance job() {
     return new JobInstance(name, JobRecords.of(locks).orElseThrow(), machine, world);
   }
 
@@ -100,14 +113,22 @@ final class Worker {
       job().start(random);
       return;
     }
+    if (world.schedule().kind() == Schedule.Kind.MOVING_JOBS) {
+      new MovingJob(name, locks, machine, world).start(random);
+      return;
+    }
     // After the masters of the quorum have been identified. On one server a client has two requests
     // at a time.
-    for (int i = 0; i < (world.schedule().kind().isOneServer() ? 2 : 1); i++) {
+    for (int i = 0; i < (usesAllKinds() ? 2 : 1); i++) {
       later(world.schedule().connectNanos() + random.nextLong(3 * MILLI, 8 * MILLI), this::want);
     }
     if (world.schedule().kind() == Schedule.Kind.SLOW) {
       later(scaled(2, 20), this::tryFreeLocks);
     }
+  }
+
+  private boolean usesAllKinds() {
+    return world.schedule().kind().isOneServer() || world.schedule().kind().isMoving();
   }
 
   /** Returns the state of the masters as its client sees them. */
@@ -140,7 +161,9 @@ final class Worker {
       leaseTime = leaseTime.dividedBy(Schedule.SHORT_LEASE_DIVISOR);
     }
     // Schedules without faults check the order of the waiters, which these options change.
-    boolean hasMoreOptions = world.schedule().kind() == Schedule.Kind.ONE_SERVER;
+    boolean hasMoreOptions =
+        world.schedule().kind() == Schedule.Kind.ONE_SERVER
+            || (world.schedule().kind().isMoving() && !world.schedule().movePlan().hasQuorum());
     if (hasMoreOptions && !isFixed && random.nextInt(4) == 0) {
       leaseTime = leaseTime.multipliedBy(4).dividedBy(3);
     }
@@ -167,7 +190,7 @@ final class Worker {
     }
     Attempt attempt = acquire(want, options.waitTime(waitTime).build(), isFixed);
     Schedule.Kind kind = world.schedule().kind();
-    if ((kind.isOneServer() || kind.isQuorumKind()) && random.nextInt(8) == 0) {
+    if ((usesAllKinds() || kind.isQuorumKind()) && random.nextInt(8) == 0) {
       later(random.nextLong(1 + waitTime.toNanos()), attempt::cancel);
     }
   }
@@ -282,6 +305,7 @@ final class Worker {
       // A single request can fail by chance; a waiting acquisition retries.
       world.judge().refused(name, failure);
     }
+    world.judgeRefusal(this);
     world.oneIsIdle();
     later(scaled(1, 25), this::want);
   }
@@ -300,6 +324,10 @@ final class Worker {
         world.schedule().kind().isOneServer()
             ? world.schedule().requestTimeout().toNanos()
             : world.schedule().quorumRequestNanos();
+    if (world.schedule().kind().isMoving()) {
+      // One request for each half, and two for the fencing counter.
+      oneRequest = 4 * Math.max(oneRequest, world.schedule().requestTimeout().toNanos());
+    }
     return CALLBACK_NANOS
         + world.schedule().backlogNanos()
         + (want == Want.MULTI_LOCK
@@ -335,7 +363,8 @@ final class Worker {
       later(scaled(0, 5), () -> changeLeaseTime(lease, true));
       hold = scaled(10, 80);
     }
-    boolean mayDowngrade = world.schedule().kind().isQuorumKind() && grant.want() == Want.WRITER;
+    Schedule.Kind kind = world.schedule().kind();
+    boolean mayDowngrade = (kind.isQuorumKind() || kind.isMoving()) && grant.want() == Want.WRITER;
     if (mayDowngrade && random.nextInt(3) == 0) {
       later(hold, () -> downgrade(attempt, grant));
     } else {
@@ -350,6 +379,9 @@ final class Worker {
       return;
     }
     world.trace().event(name, "downgrades token", writer.token());
+    if (world.schedule().kind().isMoving()) {
+      world.judge().admitsReaders(writer);
+    }
     locks
         .readWriteLock(LOCK)
         .downgradeAsync(writer.lease())

@@ -48,6 +48,7 @@ final class Hunt {
     return switch (schedules) {
       case "one server" -> Schedule.ofOneServer(seed);
       case "quorum kinds" -> Schedule.ofQuorumKinds(seed);
+      case "moving" -> MovePlan.schedule(seed);
       default -> Schedule.of(seed, false);
     };
   }

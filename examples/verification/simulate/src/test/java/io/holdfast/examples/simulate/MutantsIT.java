@@ -35,6 +35,7 @@ class MutantsIT {
           entry("a recall that arrives before the grant is forgotten", 413L),
           entry("a restarted master confirms a lease although it may have voted for another", 486L),
           entry("a late renewal for a shorter time is not expected", 602L),
+          entry("a move keeps the previous half of a lock after a refusal", 671L),
           entry("failures are counted as grants", 840L),
           entry("the watchdog does not retry a failed renewal", 992L),
           entry("requests of waiters are not limited", 1_192L),
