@@ -28,6 +28,8 @@ import org.springframework.boot.context.properties.bind.BindHandler;
 import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.context.properties.bind.handler.NoUnboundElementsBindHandler;
+import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
+import org.springframework.boot.context.properties.source.ConfigurationPropertySource;
 import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
 import org.springframework.boot.env.YamlPropertySourceLoader;
 import org.springframework.core.io.ByteArrayResource;
@@ -91,17 +93,21 @@ class SettingsTest {
   @Test
   void yamlSamples_areBound() throws IOException {
     BindHandler strict = new NoUnboundElementsBindHandler(BindHandler.DEFAULT);
+    ConfigurationPropertyName previous = ConfigurationPropertyName.of(PREFIX + ".previous");
     List<String> samples =
         Document.all().stream().flatMap(document -> document.code("yaml").stream()).toList();
     assertThat(samples).isNotEmpty();
     for (String sample : samples) {
       var yaml = new ByteArrayResource(sample.getBytes(StandardCharsets.UTF_8));
-      Binder binder =
-          new Binder(
-              ConfigurationPropertySources.from(
-                  new YamlPropertySourceLoader().load("sample", yaml)));
+      ConfigurationPropertySource source =
+          ConfigurationPropertySources.from(new YamlPropertySourceLoader().load("sample", yaml))
+              .iterator()
+              .next();
+      Binder binder = new Binder(source.filter(name -> !previous.isAncestorOf(name)));
 
       binder.bindOrCreate(PREFIX, Bindable.of(LockProperties.class), strict);
+      // The previous side of a move has a part of the same properties.
+      new Binder(source).bindOrCreate(previous, Bindable.of(LockProperties.class), strict);
       SslProperties ssl =
           binder.bindOrCreate("spring.ssl", Bindable.of(SslProperties.class), strict);
 
@@ -126,7 +132,13 @@ class SettingsTest {
 
   @Test
   void reference_hasEachProperty() throws IOException {
-    assertThat(REFERENCE.spans()).containsAll(properties(false));
+    // The reference says once that the previous side of a move has the same properties.
+    List<String> names =
+        properties(false).stream()
+            .map(name -> name.replaceFirst("\\.previous\\.(redis|redlock)\\.", ".$1."))
+            .toList();
+
+    assertThat(REFERENCE.spans()).containsAll(names);
   }
 
   @Test
