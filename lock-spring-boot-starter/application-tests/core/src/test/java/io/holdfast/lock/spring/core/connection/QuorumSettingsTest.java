@@ -8,6 +8,7 @@ import io.holdfast.server.embedded.ClusterTopology;
 import io.holdfast.server.embedded.InMemoryRedis;
 import io.holdfast.server.embedded.Topology;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -20,6 +21,7 @@ import org.springframework.boot.test.context.assertj.AssertableApplicationContex
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.core.env.SystemEnvironmentPropertySource;
 
 /** The settings of a quorum work as people write them, or are refused with their cause. */
 @Tag("ci")
@@ -91,6 +93,21 @@ class QuorumSettingsTest extends LockFixture {
         .run(context -> assertThat(context).hasNotFailed());
 
     assertThat(output).contains(NODES + " is written as a map, so it has no effect");
+  }
+
+  @Test
+  @ExtendWith(OutputCaptureExtension.class)
+  void listElement_inAnEnvironmentVariable_isNotTakenForAMap(CapturedOutput output) {
+    var variables =
+        new SystemEnvironmentPropertySource(
+            "test-systemEnvironment", Map.of("HOLDFAST_LOCK_ACCEPTED_MISTAKES_0_", "x"));
+
+    withNodes("=%s,%s,%s")
+        .withInitializer(
+            context -> context.getEnvironment().getPropertySources().addFirst(variables))
+        .run(context -> assertThat(context).hasNotFailed());
+
+    assertThat(output).doesNotContain("accepted-mistakes is written as a map");
   }
 
   @ParameterizedTest
