@@ -3,6 +3,7 @@ package io.holdfast.lock.redlock;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.holdfast.lock.Lease;
 import io.holdfast.lock.LockClient;
@@ -10,6 +11,7 @@ import io.holdfast.lock.ReleaseResult;
 import io.holdfast.lock.redis.RedisLocks;
 import io.holdfast.lock.redis.testing.RedisContract;
 import io.holdfast.server.embedded.InMemoryRedis;
+import io.lettuce.core.RedisClient;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Supplier;
@@ -161,5 +163,40 @@ class MoveStartupIT {
     assertThatThrownBy(quorum(2, 3, 4).previous(redis(wrongUser)::connect)::connect)
         .hasMessageContaining("The previous side of the move")
         .hasMessageNotContaining("old-secret");
+  }
+
+  @Test
+  void ownClientForAnotherDatabaseOfTheSameServer_isAccepted() throws InterruptedException {
+    try (RedisClient own = RedisClient.create(uri(0) + "/2")) {
+      assertWorks(ownClient(own).previous(redis(uri(0))::connect)::connect);
+    }
+  }
+
+  @Test
+  void ownClientForTheSameDatabase_isRefused() {
+    try (RedisClient own = RedisClient.create(uri(0) + "/2")) {
+      assertRefused(ownClient(own).previous(redis(uri(0) + "/2")::connect)::connect);
+    }
+  }
+
+  /** Names the client by its server alone, as the starter does. */
+  private RedisLocks.Builder ownClient(RedisClient client) {
+    return RedisContract.patient().client(client).clientAddress(uri(0));
+  }
+
+  @Test
+  void forceRelease_ofANewHolder_passesTheLockToAWaiterThatMovesFromAQuorum() throws Exception {
+    RedLocks.Builder old = quorum(0, 1, 2).keyPrefix("forced");
+    try (LockClient holder = redis(uri(3)).keyPrefix("forced").owner("holder").connect();
+        LockClient moving = redis(uri(3)).keyPrefix("forced").previous(old::connect).connect()) {
+      Lease lease = holder.lock("order").acquire();
+      var waiter = moving.lock("order").tryAcquireAsync(Duration.ofMinutes(1));
+      await().until(() -> !holder.admin().inspect("order").waiters().isEmpty());
+
+      assertThat(moving.admin().forceRelease("order").owner()).isEqualTo("holder");
+
+      assertThat(waiter.toCompletableFuture().get().orElseThrow().fencingToken())
+          .isGreaterThan(lease.fencingToken());
+    }
   }
 }

@@ -139,7 +139,7 @@ final class MovingAcquisitions {
     CompletionStage<Boolean> raised =
         smaller == token || smaller == 0
             ? CompletableFuture.completedStage(true)
-            : behind.send(side -> side.backend().raiseFencingTokens(side.translate(key), token));
+            : behind.send(side -> side.raiseCounter(key, token));
     return raised.handle(
         (isRaised, failure) -> {
           if (failure != null || !isRaised) {

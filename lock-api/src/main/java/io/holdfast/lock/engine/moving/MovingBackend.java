@@ -337,10 +337,26 @@ public final class MovingBackend implements CompositeBackend {
     return forceRelease(new LockId(LockType.MUTEX, lockName), null);
   }
 
+  /**
+   * Frees the current half first. If a new client had an exclusive lock, a moving waiter may have
+   * the previous half. On a quorum it keeps that half, because it could not request it again.
+   */
   @Override
   public CompletionStage<ForcedRelease> forceRelease(LockId lock, @Nullable String owner) {
-    return sides.both(
-        side -> side.backend().forceRelease(side.translate(lock), owner), MovingBackend::merge);
+    boolean hasOneHolder = lock.type() == LockType.MUTEX || lock.type() == LockType.ELECTION;
+    boolean sparesWaiter = hasOneHolder && !sides.previous().hasElections();
+    return forceRelease(sides.current(), lock, owner)
+        .thenCompose(
+            second -> {
+              String only = sparesWaiter && second.wasHeld() ? second.owner() : owner;
+              return forceRelease(sides.previous(), lock, only)
+                  .thenApply(first -> merge(first, second));
+            });
+  }
+
+  private static CompletionStage<ForcedRelease> forceRelease(
+      Side side, LockId lock, @Nullable String owner) {
+    return side.send(any -> side.backend().forceRelease(side.translate(lock), owner));
   }
 
   /** After a moving holder, only the smaller token is below the later grants of both sides. */

@@ -72,6 +72,13 @@ record Side(String name, LockBackend backend) {
     return !renewal.leaseTime().isZero() || hasElections();
   }
 
+  /** Raises the fencing counter for a half that has just been granted or renewed. */
+  CompletionStage<Boolean> raiseCounter(LeaseKey key, long token) {
+    return backend instanceof FencingCounter counter
+        ? counter.raiseCounter(translate(key), token).thenApply(raised -> true)
+        : backend.raiseFencingTokens(translate(key), token);
+  }
+
   /** Returns the same failure with the name of this side in its message. */
   private Throwable named(Throwable failure) {
     if (!(Stages.unwrap(failure) instanceof BackendException known)) {

@@ -13,6 +13,7 @@ import io.lettuce.core.codec.StringCodec;
 import io.lettuce.core.pubsub.StatefulRedisPubSubConnection;
 import java.net.InetSocketAddress;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
@@ -27,9 +28,9 @@ public interface Route extends AutoCloseable {
   /** Returns the configured address, without credentials. */
   String description();
 
-  /** Returns the number of the database; zero if only the caller's own client knows it. */
-  default int database() {
-    return 0;
+  /** Returns the number of the database; empty if only the caller's own client knows it. */
+  default OptionalInt database() {
+    return OptionalInt.empty();
   }
 
   /**
@@ -121,7 +122,8 @@ public interface Route extends AutoCloseable {
   /** Returns a route that always leads to the same address, which is looked up if it is a name. */
   static Route to(RedisClient client, RedisURI uri) {
     Destination destination = Destination.at(client, uri);
-    return to(destination.address(), () -> destination, isFixed(uri), uri.getDatabase());
+    return to(
+        destination.address(), () -> destination, isFixed(uri), OptionalInt.of(uri.getDatabase()));
   }
 
   /** Returns whether the host is an IP address or this machine. */
@@ -141,7 +143,7 @@ public interface Route extends AutoCloseable {
             () -> ConnectThread.call(() -> client.connect(StringCodec.UTF8)),
             () -> ConnectThread.call(() -> client.connectPubSub(StringCodec.UTF8)));
     // The address is not known, and the client's own options decide how long it tries.
-    return to(description, () -> destination, /* isFixed= */ true, 0);
+    return to(description, () -> destination, /* isFixed= */ true, OptionalInt.empty());
   }
 
   /**
@@ -152,14 +154,20 @@ public interface Route extends AutoCloseable {
    */
   static Route through(RedisClient client, Supplier<RedisURI> uri, String description) {
     return to(
-        description, () -> Destination.at(client, uri.get(), description), /* isFixed= */ true, 0);
+        description,
+        () -> Destination.at(client, uri.get(), description),
+        /* isFixed= */ true,
+        OptionalInt.empty());
   }
 
   private static Route to(
-      String description, Supplier<Destination> destination, boolean isFixed, int database) {
+      String description,
+      Supplier<Destination> destination,
+      boolean isFixed,
+      OptionalInt database) {
     return new Route() {
       @Override
-      public int database() {
+      public OptionalInt database() {
         return database;
       }
 

@@ -9,6 +9,7 @@ import io.lettuce.core.RedisURI;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -133,8 +134,8 @@ public final class SentinelRoute implements Route {
   }
 
   @Override
-  public int database() {
-    return uri.getDatabase();
+  public OptionalInt database() {
+    return OptionalInt.of(uri.getDatabase());
   }
 
   @Override

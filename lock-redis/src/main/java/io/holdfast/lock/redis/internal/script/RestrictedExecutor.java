@@ -47,6 +47,11 @@ public record RestrictedExecutor(ScriptExecutor redis) implements ScriptExecutor
   }
 
   @Override
+  public boolean isDatabaseKnown() {
+    return redis.isDatabaseKnown();
+  }
+
+  @Override
   public long session() {
     return redis.session();
   }

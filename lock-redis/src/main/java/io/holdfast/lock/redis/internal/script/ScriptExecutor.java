@@ -24,6 +24,11 @@ public interface ScriptExecutor extends AutoCloseable {
     return address();
   }
 
+  /** Returns false if only the application's own client knows the number of the database. */
+  default boolean isDatabaseKnown() {
+    return true;
+  }
+
   /**
    * Returns the number of the current connection, which changes with each reconnect. If it is the
    * same before and after two replies, both came from the same server process.

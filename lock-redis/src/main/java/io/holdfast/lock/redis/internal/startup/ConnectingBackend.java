@@ -7,6 +7,7 @@ import io.holdfast.lock.LockContention;
 import io.holdfast.lock.LockList;
 import io.holdfast.lock.LockQuery;
 import io.holdfast.lock.LockReport;
+import io.holdfast.lock.engine.moving.FencingCounter;
 import io.holdfast.lock.engine.moving.Located;
 import io.holdfast.lock.redis.internal.protocol.RedisBackend;
 import io.holdfast.lock.spi.AcquireReply;
@@ -51,7 +52,7 @@ import org.slf4j.LoggerFactory;
  * backend serves the requests that only read. An operator can then still inspect the locks of a
  * server that refuses writes.
  */
-final class ConnectingBackend implements LockBackend, SynchronizerBackend, Located {
+final class ConnectingBackend implements LockBackend, SynchronizerBackend, Located, FencingCounter {
 
   private static final Logger LOG = LoggerFactory.getLogger(ConnectingBackend.class);
   private static final Duration FIRST_BACKOFF = Duration.ofMillis(100);
@@ -284,6 +285,11 @@ final class ConnectingBackend implements LockBackend, SynchronizerBackend, Locat
   @Override
   public CompletionStage<Boolean> raiseFencingTokens(LeaseKey key, long token) {
     return send(backend -> backend.raiseFencingTokens(key, token));
+  }
+
+  @Override
+  public CompletionStage<Void> raiseCounter(LeaseKey key, long token) {
+    return send(backend -> ((FencingCounter) backend).raiseCounter(key, token));
   }
 
   @Override
