@@ -19,12 +19,15 @@ import io.holdfast.server.embedded.ClusterTopology;
 import io.holdfast.server.embedded.InMemoryRedis;
 import io.holdfast.server.embedded.Topology;
 import io.lettuce.core.RedisClient;
+import io.lettuce.core.RedisURI;
 import io.lettuce.core.cluster.RedisClusterClient;
 import io.lettuce.core.cluster.SlotHash;
 import io.lettuce.core.cluster.api.StatefulRedisClusterConnection;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
@@ -44,9 +47,25 @@ class ClusterNoticesIT {
   private final ClusterTopology nodes = Topology.cluster(3, 1, Duration.ofHours(1));
   private final InMemoryRedis master = nodes.masterOf("job");
   private final InMemoryRedis replica = nodes.replicasOf(master).get(0);
-  private final RedisClusterClient client = RedisClusterClient.create(master.uri());
+  private final RedisClusterClient client = new ClientWithoutRefresh(master.uri());
   private final Endpoint endpoint = new Endpoint("cluster", client, TIMEOUT, "holdfast");
   private final AtomicInteger reports = new AtomicInteger();
+
+  /**
+   * A search starts Lettuce's own refresh if all nodes are slow to reply, as on a busy machine.
+   * That refresh would report the same change again.
+   */
+  private static final class ClientWithoutRefresh extends RedisClusterClient {
+
+    ClientWithoutRefresh(String uri) {
+      super(/* clientResources= */ null, List.of(RedisURI.create(uri)));
+    }
+
+    @Override
+    public CompletionStage<Void> refreshPartitionsAsync() {
+      return CompletableFuture.completedStage(null);
+    }
+  }
 
   @AfterEach
   void close() {
