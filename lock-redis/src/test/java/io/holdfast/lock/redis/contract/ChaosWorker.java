@@ -82,7 +82,8 @@ final class ChaosWorker {
       try {
         return RedisLocks.builder().uri(uri).defaultOptions(options).connect();
       } catch (BackendException e) {
-        if (!e.isRetryable()) {
+        // A failure of connect() is always permanent, so only its cause says whether to retry.
+        if (!(e.getCause() instanceof BackendException cause && cause.isRetryable())) {
           throw e;
         }
         LockSupport.parkNanos(RECONNECT_DELAY_NANOS);
