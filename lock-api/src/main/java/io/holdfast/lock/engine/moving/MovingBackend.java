@@ -40,8 +40,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Holds each lock on two backends, so that it excludes the clients of either one. An acquisition
- * goes to one side after the other: see {@link MovingAcquisitions}. Every other request goes to
- * both sides at once, and the worse reply counts. Thread-safe.
+ * goes to one side after the other: see {@link MovingAcquisitions}. So do a forced release and the
+ * change of a job's record. Every other request goes to both sides at once, and the worse reply
+ * counts. Thread-safe.
  */
 public final class MovingBackend implements CompositeBackend {
 
