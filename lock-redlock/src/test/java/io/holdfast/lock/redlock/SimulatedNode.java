@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /** One client's connection to a simulated server, which can be slow, broken or unresponsive. */
@@ -42,6 +43,7 @@ final class SimulatedNode implements RedisNode {
   private Runnable resubscribe = () -> {};
   private boolean throwsAtFacts;
   private boolean isIoThread;
+  private UnaryOperator<String> scriptChange;
 
   SimulatedNode(VirtualRuntime time, SimulatedServer server) {
     this.time = time;
@@ -68,6 +70,11 @@ final class SimulatedNode implements RedisNode {
   /** Runs the task in the thread that sends the next script, as if that thread were delayed. */
   void beforeNextScript(Runnable task) {
     beforeNextScript = task;
+  }
+
+  /** Changes the text of each script from now on, to plant a mistake. */
+  void changeScripts(UnaryOperator<String> change) {
+    scriptChange = change;
   }
 
   /** Returns a task that runs the last script, as if a lost connection delivered it late. */
@@ -206,6 +213,9 @@ final class SimulatedNode implements RedisNode {
 
   /** Sends the text only if the server does not know the script: hashing it takes most time. */
   private String evaluate(RedisScript script, String[] keys, String[] args) {
+    if (scriptChange != null) {
+      return evaluate("EVAL", scriptChange.apply(script.text()), keys, args);
+    }
     String reply = evaluate("EVALSHA", script.digest(), keys, args);
     return reply.startsWith("-NOSCRIPT") ? evaluate("EVAL", script.text(), keys, args) : reply;
   }
