@@ -25,14 +25,16 @@ import java.util.function.Function;
  * gets:
  *
  * <ol>
+ *   <li>If the current side has failed, check that it is back: see {@link CurrentSideHealth}.
  *   <li>Acquire the previous half, or renew it if an earlier request has acquired it.
  *   <li>Acquire the current half. The fixed order prevents deadlocks between moving clients.
  *   <li>Take the greater fencing token, and raise the other side's counter to it. So the next
  *       holder gets a greater token, on whichever side it locks.
  * </ol>
  *
- * <p>No half is released while its acquisition continues. A release can be delayed or repeated, and
- * would then delete a later grant of the same token.
+ * <p>This class releases no half while its token is in use. A release can be delayed or repeated,
+ * and would then delete a later grant of the same token. If a request fails, the engine gives both
+ * halves back, and continues under a new token.
  *
  * <p>Thread-safe. The engine has at most one request in flight for each acquisition.
  */
@@ -42,6 +44,7 @@ final class MovingAcquisitions {
 
   private final Sides sides;
   private final Side previous;
+  private final CurrentSideHealth health;
 
   /** The acquisitions that do not have both halves yet, with the previous side's last reply. */
   private final Map<LeaseKey, AcquireReply> unfinished = new ConcurrentHashMap<>();
@@ -49,15 +52,18 @@ final class MovingAcquisitions {
   /** For each grant that is being exchanged, completes after the engine has got the result. */
   private final Map<LeaseKey, CompletableFuture<Void>> exchanges = new ConcurrentHashMap<>();
 
-  MovingAcquisitions(Sides sides) {
+  MovingAcquisitions(Sides sides, CurrentSideHealth health) {
     this.sides = sides;
+    this.health = health;
     this.previous = sides.previous();
   }
 
   CompletionStage<AcquireReply> acquire(LeaseKey key, GrantListener listener) {
     GrantListener hints = new Hints(listener);
-    return previous
-        .send(side -> holdPrevious(key, hints))
+    unfinished.putIfAbsent(key, NOT_GRANTED);
+    return health
+        .require(key)
+        .thenCompose(healthy -> previous.send(side -> holdPrevious(key, hints)))
         .thenCompose(
             reply -> {
               if (unfinished.replace(key, reply) == null) {
@@ -73,8 +79,11 @@ final class MovingAcquisitions {
   /** Renews a half that is held, because on a quorum a new request would give up its votes. */
   private CompletionStage<AcquireReply> holdPrevious(LeaseKey key, GrantListener hints) {
     LeaseKey half = previous.translate(key);
-    if (!(unfinished.putIfAbsent(key, NOT_GRANTED) instanceof Granted held)
-        || !isValid(held, key)) {
+    AcquireReply last = unfinished.get(key);
+    if (last == null) {
+      return CompletableFuture.completedStage(NOT_GRANTED); // It has ended during the health check.
+    }
+    if (!(last instanceof Granted held) || !isValid(held, key)) {
       return previous.backend().acquire(half, hints);
     }
     Granted renewed =
@@ -110,8 +119,7 @@ final class MovingAcquisitions {
 
   private CompletionStage<AcquireReply> acquireCurrent(
       LeaseKey key, Granted first, GrantListener hints) {
-    return sides
-        .current()
+    return health
         .send(side -> side.backend().acquire(side.translate(key), hints))
         .thenCompose(
             reply ->

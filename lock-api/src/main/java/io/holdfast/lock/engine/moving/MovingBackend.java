@@ -64,6 +64,7 @@ public final class MovingBackend implements CompositeBackend {
   private final LockBackend previous;
   private final LockBackend current;
   private final MoveChecks checks;
+  private final CurrentSideHealth health;
   private final MovingAcquisitions acquisitions;
   private final MovingSynchronizers synchronizers;
 
@@ -73,7 +74,8 @@ public final class MovingBackend implements CompositeBackend {
     this.previous = sides.previous().backend();
     this.current = current;
     this.checks = new MoveChecks(sides);
-    this.acquisitions = new MovingAcquisitions(sides);
+    this.health = new CurrentSideHealth(sides);
+    this.acquisitions = new MovingAcquisitions(sides, health);
     this.synchronizers = new MovingSynchronizers(sides, acquisitions, new MovingJobRecords(sides));
   }
 
@@ -230,7 +232,7 @@ public final class MovingBackend implements CompositeBackend {
         .previous()
         .renew(renewals)
         .thenCombine(
-            sides.current().renew(renewals),
+            renewCurrent(renewals),
             (first, second) ->
                 new RenewalReplies(
                     zip(first, second, MovingBackend::worse),
@@ -238,6 +240,19 @@ public final class MovingBackend implements CompositeBackend {
                         ? RenewalReplies.causeOf(first)
                         : RenewalReplies.causeOf(second)))
         .thenCompose(replies -> acquisitions.afterExchanges(renewals).thenApply(done -> replies));
+  }
+
+  private CompletionStage<List<RenewalReply>> renewCurrent(List<Renewal> renewals) {
+    return sides
+        .current()
+        .renew(renewals)
+        .thenApply(
+            replies -> {
+              if (replies.contains(RenewalReply.FAILED)) {
+                health.onFailure(RenewalReplies.causeOf(replies));
+              }
+              return replies;
+            });
   }
 
   @Override

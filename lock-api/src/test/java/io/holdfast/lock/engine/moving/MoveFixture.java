@@ -43,12 +43,15 @@ abstract class MoveFixture {
     private final Map<String, Function<Object[], Object>> replaced = new HashMap<>();
 
     private Place(String address) {
-      Class<?>[] types = {LockBackend.class, SynchronizerBackend.class, Located.class};
+      Class<?>[] types = {
+        LockBackend.class, SynchronizerBackend.class, Located.class, ShardedBackend.class
+      };
       this.backend =
           (LockBackend)
               Proxy.newProxyInstance(
                   getClass().getClassLoader(), types, (any, method, args) -> call(method, args));
       replace("description", args -> address);
+      replace("checkHealthOfShard", args -> backend.checkHealth());
       replace("locations", args -> List.of());
       replace("synchronizers", args -> Optional.of(backend));
     }

@@ -15,6 +15,7 @@ import io.holdfast.lock.spi.LockBackend;
 import io.holdfast.lock.spi.RenewalReply;
 import io.holdfast.lock.testkit.MemoryBackend.Fault;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
@@ -180,7 +181,14 @@ class MovingAcquisitionsTest extends MoveFixture {
   }
 
   @Test
-  void acquire_renewalOfThePreviousHalfFails_repeatsOnlyTheRenewal() {
+  void acquire_renewalOfThePreviousHalfFails_acquiresThatHalfAgainWithANewToken() {
+    List<String> tokens = new ArrayList<>();
+    previous.replace(
+        "acquire",
+        args -> {
+          tokens.add(((LeaseKey) args[0]).token());
+          return previous.connection.acquire((LeaseKey) args[0], (GrantListener) args[1]);
+        });
     Lease holder = acquire(current.client().lock(NAME));
     CompletableFuture<Lease> waiter = waitFor(moving());
     previous.reply("renew", List.of(RenewalReply.FAILED));
@@ -191,7 +199,7 @@ class MovingAcquisitionsTest extends MoveFixture {
     runtime.advance(POLL);
 
     assertThat(waiter).isCompleted();
-    assertThat(previous.calls).containsOnlyOnce("acquire");
+    assertThat(tokens).hasSize(2).doesNotHaveDuplicates();
   }
 
   // ---- nothing stays behind

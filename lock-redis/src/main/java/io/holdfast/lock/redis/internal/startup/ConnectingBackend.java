@@ -9,6 +9,7 @@ import io.holdfast.lock.LockQuery;
 import io.holdfast.lock.LockReport;
 import io.holdfast.lock.engine.moving.FencingCounter;
 import io.holdfast.lock.engine.moving.Located;
+import io.holdfast.lock.engine.moving.ShardedBackend;
 import io.holdfast.lock.redis.internal.protocol.RedisBackend;
 import io.holdfast.lock.spi.AcquireReply;
 import io.holdfast.lock.spi.BackendException;
@@ -52,7 +53,8 @@ import org.slf4j.LoggerFactory;
  * backend serves the requests that only read. An operator can then still inspect the locks of a
  * server that refuses writes.
  */
-final class ConnectingBackend implements LockBackend, SynchronizerBackend, Located, FencingCounter {
+final class ConnectingBackend
+    implements LockBackend, SynchronizerBackend, Located, FencingCounter, ShardedBackend {
 
   private static final Logger LOG = LoggerFactory.getLogger(ConnectingBackend.class);
   private static final Duration FIRST_BACKOFF = Duration.ofMillis(100);
@@ -300,6 +302,11 @@ final class ConnectingBackend implements LockBackend, SynchronizerBackend, Locat
   @Override
   public CompletionStage<Void> checkHealth() {
     return send(LockBackend::checkHealth);
+  }
+
+  @Override
+  public CompletionStage<Void> checkHealthOfShard(LeaseKey key) {
+    return send(backend -> ((ShardedBackend) backend).checkHealthOfShard(key));
   }
 
   @Override
