@@ -1,6 +1,7 @@
 package io.holdfast.lock.spring.internal.job;
 
 import io.holdfast.lock.engine.runtime.ContextClassLoaders;
+import io.holdfast.lock.spi.TimeSource.Cancellable;
 import io.holdfast.lock.spring.DistributedJob;
 import io.holdfast.lock.spring.internal.job.JobSchedule.Interval;
 import java.time.Clock;
@@ -20,8 +21,9 @@ import org.slf4j.LoggerFactory;
 import org.springframework.scheduling.TaskScheduler;
 
 /**
- * Runs the follow-ups of one {@link JobTimer} on the application's scheduler, so that they are
- * treated like its regular calls:
+ * Runs the tasks of one {@link JobTimer} until its regular calls end. <i>Checks</i>, which read the
+ * record or evaluate the condition, run on {@link JobThreads}. Calls and reports run on the
+ * application's scheduler, so that they are treated like the regular calls:
  *
  * <ul>
  *   <li>Each is a periodic task that cancels itself. An executor drops periodic tasks at its
@@ -40,7 +42,11 @@ final class FollowUpScheduler {
   /** A cancelled task can stay in the executor's queue for this long. */
   private static final Duration PERIOD = Duration.ofMinutes(1);
 
+  /** The time after which a check looks again whether a stopped application has been started. */
+  private static final long STOPPED_PAUSE_MILLIS = 1_000;
+
   private final TaskScheduler scheduler;
+  private final JobThreads threads;
   private final JobTask job;
   private final Clock clock;
 
@@ -50,10 +56,12 @@ final class FollowUpScheduler {
   /** The tasks that are scheduled or running. */
   private final Set<Task> tasks = ConcurrentHashMap.newKeySet();
 
+  private volatile @Nullable Future<?> regular;
   private volatile boolean isCancelled;
 
-  FollowUpScheduler(TaskScheduler scheduler, JobTask job) {
+  FollowUpScheduler(TaskScheduler scheduler, JobThreads threads, JobTask job) {
     this.scheduler = scheduler;
+    this.threads = threads;
     this.job = job;
     this.clock = clockOf(scheduler, job);
   }
@@ -77,6 +85,21 @@ final class FollowUpScheduler {
     return clock.getNow(scheduler.getClock());
   }
 
+  /** Runs no more tasks once the future of the regular calls is cancelled. */
+  void endWith(@Nullable Future<?> regularCalls) {
+    regular = regularCalls;
+  }
+
+  boolean isActive() {
+    Future<?> future = regular;
+    return future == null || !future.isCancelled();
+  }
+
+  /** Returns a task that is not scheduled yet. The action receives that task. */
+  Task newTask(Consumer<Task> action) {
+    return newTask(action, rejected -> {});
+  }
+
   /**
    * Returns a task that is not scheduled yet. Both callbacks receive that task.
    *
@@ -84,6 +107,11 @@ final class FollowUpScheduler {
    */
   Task newTask(Consumer<Task> action, Consumer<Task> onRejected) {
     return new Task(action, onRejected);
+  }
+
+  /** See {@link ConditionEvaluator#tryEvaluateBetweenCalls}. */
+  boolean tryEvaluate(Job ofJob, Consumer<Boolean> onResult) {
+    return ofJob.condition().tryEvaluateBetweenCalls(threads, onResult);
   }
 
   /** Cancels all tasks, and ignores later ones. */
@@ -107,9 +135,29 @@ final class FollowUpScheduler {
       this.onRejected = onRejected;
     }
 
-    /** Schedules an action that does not call the job. */
-    void schedule(long waitMillis) {
-      Instant time = clock.instant().plusMillis(waitMillis);
+    /** Schedules an action that neither calls the job nor waits for the application's code. */
+    void scheduleCheck(long waitMillis) {
+      TimerCall.runOutside(
+          () -> {
+            if (register()) {
+              Cancellable timer = threads.schedule(waitMillis, this::check);
+              end().thenRun(timer::cancel);
+            }
+          });
+    }
+
+    /** A stopped application has no client, and may have stopped the beans of the condition. */
+    private void check() {
+      if (mayRun.get() && isActive() && job.jobs().stream().anyMatch(Job::isStopping)) {
+        threads.schedule(STOPPED_PAUSE_MILLIS, this::check);
+      } else {
+        run();
+      }
+    }
+
+    /** Schedules an action whose exception must reach the scheduler's error handler. */
+    void scheduleReport() {
+      Instant time = clock.instant();
       runOutsideCall(() -> submit(job.beside(this::run), time, /* isDelay= */ false));
     }
 
@@ -124,11 +172,21 @@ final class FollowUpScheduler {
       TimerCall.runOutside(ContextClassLoaders.with(loader, submission));
     }
 
-    private void submit(Runnable runnable, Instant time, boolean isDelay) {
+    private CompletionStage<Boolean> end() {
+      return ended;
+    }
+
+    /**
+     * Makes the task known to {@link FollowUpScheduler#cancel}. Returns false if it is too late.
+     */
+    private boolean register() {
       tasks.add(this);
-      CompletionStage<Boolean> end = ended;
-      end.thenRun(() -> tasks.remove(this));
-      if (isCancelled) {
+      end().thenRun(() -> tasks.remove(this));
+      return !isCancelled;
+    }
+
+    private void submit(Runnable runnable, Instant time, boolean isDelay) {
+      if (!register()) {
         return;
       }
       try {
@@ -137,7 +195,7 @@ final class FollowUpScheduler {
                 ? scheduler.scheduleWithFixedDelay(runnable, time, PERIOD)
                 : scheduler.scheduleAtFixedRate(runnable, time, PERIOD);
         if (future != null) {
-          end.thenAccept(future::cancel);
+          end().thenAccept(future::cancel);
         }
       } catch (RejectedExecutionException stopping) {
         reject();
@@ -154,7 +212,7 @@ final class FollowUpScheduler {
 
     private void run() {
       try {
-        if (mayRun.getAndSet(false)) {
+        if (mayRun.getAndSet(false) && isActive()) {
           action.accept(this);
         }
       } finally {

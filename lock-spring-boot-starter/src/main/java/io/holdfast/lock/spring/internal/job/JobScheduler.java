@@ -40,6 +40,7 @@ final class JobScheduler implements TaskScheduler {
   private static final Pattern CLASS_AND_METHOD = Pattern.compile("[\\p{L}\\p{N}_$.]+\\.[^.@/]+");
 
   private final TaskScheduler delegate;
+  private final JobThreads threads;
   private final Collection<Job> jobs;
   private final Set<Job> named = ConcurrentHashMap.newKeySet();
   private final Set<Job> scheduled = ConcurrentHashMap.newKeySet();
@@ -51,8 +52,9 @@ final class JobScheduler implements TaskScheduler {
    *
    * @param jobs a live view, because a bean may be created at any time
    */
-  JobScheduler(TaskScheduler delegate, Collection<Job> jobs) {
+  JobScheduler(TaskScheduler delegate, JobThreads threads, Collection<Job> jobs) {
     this.delegate = delegate;
+    this.threads = threads;
     this.jobs = jobs;
   }
 
@@ -194,7 +196,7 @@ final class JobScheduler implements TaskScheduler {
         old.cancel(/* mayInterrupt= */ false);
       }
     }
-    JobTimer timer = new JobTimer(delegate, task);
+    JobTimer timer = new JobTimer(new FollowUpScheduler(delegate, threads, task), task);
     timers.add(timer);
     return timer;
   }

@@ -52,7 +52,7 @@ public final class UnlockedJobs
   }
 
   private volatile @Nullable ConfigurableBeanFactory beans;
-  private final Map<JobMethod, BooleanSupplier> conditions = new ConcurrentHashMap<>();
+  private final Map<JobMethod, ConditionEvaluator> conditions = new ConcurrentHashMap<>();
 
   /** The registrars whose schedulers have not been wrapped yet. */
   private final List<ScheduledTaskRegistrar> registrars = new CopyOnWriteArrayList<>();
@@ -82,7 +82,12 @@ public final class UnlockedJobs
     if (LockAnnotations.arePresent(type)) {
       for (Method method : ReflectionUtils.getUniqueDeclaredMethods(type)) {
         if (!JobCondition.textOf(method).isEmpty()) {
-          conditions.put(new JobMethod(type, method), conditionOf(method));
+          BooleanSupplier condition = conditionOf(method);
+          conditions
+              .computeIfAbsent(
+                  new JobMethod(type, method),
+                  job -> new ConditionEvaluator(ClassUtils.getQualifiedMethodName(method, type)))
+              .setCondition(condition);
           wrapSchedulers();
         }
       }
@@ -107,7 +112,7 @@ public final class UnlockedJobs
       return;
     }
     // Checks each expression again, because the beans that it reads exist now.
-    conditions.replaceAll((job, early) -> conditionOf(job.method));
+    conditions.forEach((job, evaluator) -> evaluator.setCondition(conditionOf(job.method)));
     wrapSchedulers();
     List<Runnable> scheduled =
         Stream.of(
@@ -148,13 +153,13 @@ public final class UnlockedJobs
   }
 
   private Runnable withCondition(Runnable task) {
-    for (Map.Entry<JobMethod, BooleanSupplier> job : conditions.entrySet()) {
+    for (Map.Entry<JobMethod, ConditionEvaluator> job : conditions.entrySet()) {
       if (job.getKey().isCalledBy(task)) {
-        BooleanSupplier condition = job.getValue();
+        ConditionEvaluator condition = job.getValue();
         return new JobTask(task, List::of, /* isNamed= */ false)
             .beside(
                 () -> {
-                  if (condition.getAsBoolean()) {
+                  if (condition.evaluateForCall()) {
                     task.run();
                   }
                 });

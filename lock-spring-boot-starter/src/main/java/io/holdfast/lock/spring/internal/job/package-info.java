@@ -9,9 +9,14 @@
  * JobTimer}, which marks the thread with a {@code TimerCall}. Spring calls the proxy. The lock
  * interceptor finds the mark through {@code JobCalls}, and gets its lease from the job, by way of
  * the timer. If the call is skipped, the timer schedules a follow-up call with its {@code
- * FollowUpScheduler}. The late runs that {@code CatchUp} allows are follow-up calls, too. A {@code
- * JobCondition} can keep an instance from making any run; {@code UnlockedJobs} applies it while
- * locks are off.
+ * FollowUpScheduler}.
+ *
+ * <p>A {@code JobCondition} can keep an instance from making any run. {@code ConditionEvaluator}
+ * evaluates it, and {@code UnlockedJobs} applies it while locks are off.
+ *
+ * <p>Between the calls, three checks can request a follow-up call: {@code StartCheck}, {@code
+ * ConditionWait}, and {@code LateRunChecks} for the runs that {@code CatchUp} allows. They run on
+ * {@code JobThreads}, not on the application's scheduler.
  *
  * <p>{@code DistributedJobs} creates and checks the jobs, and {@code EarlyProxyScheduling} keeps a
  * circular reference from bypassing their locks. {@code JobReport}, {@code JobMeters}, {@code

@@ -71,6 +71,27 @@ class CatchUpSimulationTest {
     }
   }
 
+  @ParameterizedTest(name = "replay with -Djobs.seed={0}")
+  @MethodSource("seeds")
+  @Tag("ci")
+  void anyConditionsAndBusySchedulers_eachTimeStartsIfItCan_andOnlyOnce(long seed) {
+    history = new JobHistory(seed, /* hasCatchUp= */ true).withConditionsAndBusySchedulers().play();
+
+    assertThat(history.violations).isEmpty();
+    for (long scheduled : history.times) {
+      List<Run> own = history.runsFor(scheduled);
+      long latest = Math.min(scheduled + history.window, history.next(scheduled) - MAX_SKEW);
+      boolean mayBeMissing =
+          history.passedDuringARun(scheduled)
+              || history.passedBeforeALateCall(scheduled)
+              || !history.couldStart(scheduled, latest);
+      assertThat(own)
+          .as("%s:%n%s", name(scheduled), history.describe(scheduled))
+          .hasSizeBetween(
+              mayBeMissing ? 0 : 1, own.isEmpty() || !mayBeRepeated(own.get(0)) ? 1 : 2);
+    }
+  }
+
   /** A run that loses its lease or its recorded end looks like a crash. */
   private boolean mayBeRepeated(Run run) {
     return run.node.hasAttributes

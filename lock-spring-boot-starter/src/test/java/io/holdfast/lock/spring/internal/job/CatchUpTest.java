@@ -483,6 +483,21 @@ class CatchUpTest extends JobFixture {
   }
 
   @Test
+  void timesBehindABusyScheduler_causeOneRun_forTheOldest() {
+    List<Instant> times = new ArrayList<>();
+    work =
+        () -> {
+          CurrentJob.scheduledTime().ifPresent(times::add);
+          return CompletableFuture.completedFuture(null);
+        };
+    start(HOURLY).executor.occupy(190 * MINUTE);
+
+    advanceTo(239 * MINUTE);
+
+    assertThat(times).containsExactly(BEGIN.plusMillis(HOUR));
+  }
+
+  @Test
   void timeThatPassesDuringTheLeaseOfADeadInstance_runs() {
     work = CompletableFuture::new;
     Instance first = runningBesideAnother();

@@ -25,7 +25,7 @@ import org.springframework.scheduling.support.CronTrigger;
  * Twelve periods of a cron job with the real timers and locks in virtual time. Instances with wrong
  * clocks start, stop and die, Redis has outages, and daylight saving time begins or ends. The
  * faults depend only on the seed, so the same history can be played with and without {@code
- * catchUp}.
+ * catchUp}. Conditions can change, throw and hang, and other tasks can keep a scheduler busy.
  */
 final class JobHistory extends JobFixture {
 
@@ -54,10 +54,67 @@ final class JobHistory extends JobFixture {
     /** When a reply first showed a run, by the scheduled time of that run. */
     final Map<Long, Long> seenAt = new HashMap<>();
 
+    /** When its condition was false, threw or hung, or its scheduler was busy. */
+    final List<Range> troubles = new ArrayList<>();
+
+    Flag flag = Flag.TRUE;
+    long hangsUntil;
+
+    /** What the evaluation that is ending has read when it began; null during a call. */
+    private Flag read;
+
+    private boolean isEvaluating;
+
+    Node() {
+      instance.condition = this::evaluate;
+      instance.evaluator = this::evaluateBetweenCalls;
+    }
+
+    private boolean evaluate() {
+      if (read == null && TimerCall.current(instance.job) == null) {
+        violations.add(this + " has evaluated its condition on the scheduler, outside a call");
+      }
+      Flag result = read == null ? flag : read;
+      if (result == Flag.THROWS) {
+        throw new IllegalStateException("planned");
+      }
+      return result == Flag.TRUE;
+    }
+
+    /** The result of an evaluation that hangs is outdated when it arrives. */
+    private void evaluateBetweenCalls(Runnable evaluation) {
+      if (isEvaluating) {
+        violations.add(this + " has two evaluations in progress");
+      }
+      isEvaluating = true;
+      Flag atBegin = flag;
+      after(
+          Math.max(0, hangsUntil - now()),
+          () -> {
+            isEvaluating = false;
+            read = atBegin;
+            evaluation.run();
+            read = null;
+          });
+    }
+
+    boolean couldStart(long begin, long end) {
+      return hasAttributes
+          && from <= begin
+          && end <= to
+          && troubles.stream().noneMatch(each -> each.from <= end && begin <= each.to);
+    }
+
     @Override
     public String toString() {
       return "instance-" + (nodes.indexOf(this) + 1);
     }
+  }
+
+  private enum Flag {
+    TRUE,
+    FALSE,
+    THROWS
   }
 
   final class Run {
@@ -72,6 +129,10 @@ final class JobHistory extends JobFixture {
   private record Range(long from, long to) {}
 
   final List<Run> started = new ArrayList<>();
+
+  /** Collected, because the code under test catches what a condition or a job throws. */
+  final List<String> violations = new ArrayList<>();
+
   final long window;
 
   /** The scheduled times of the usual expression. */
@@ -122,6 +183,14 @@ final class JobHistory extends JobFixture {
     return this;
   }
 
+  /** Adds conditions that are false, throw or hang, and long tasks on the schedulers. */
+  JobHistory withConditionsAndBusySchedulers() {
+    for (int i = 0; i < 3; i++) {
+      inEachPeriod(this::trouble);
+    }
+    return this;
+  }
+
   JobHistory play() {
     advanceTo(times.get(PERIODS - 1) + window + MINUTE);
     return this;
@@ -159,6 +228,9 @@ final class JobHistory extends JobFixture {
     run.scheduled = recorded.atStart().from() - BEGIN.toEpochMilli();
     assertThat(CurrentJob.scheduledTime()).contains(BEGIN.plusMillis(run.scheduled));
     started.add(run);
+    if (run.node.flag != Flag.TRUE) {
+      violations.add(run.node + " has started a run although its condition is " + run.node.flag);
+    }
     SplittableRandom own = new SplittableRandom(seed + run.scheduled);
     after(
         own.nextLong(own.nextInt(8) == 0 ? 40 * MINUTE : 8 * MINUTE),
@@ -201,6 +273,26 @@ final class JobHistory extends JobFixture {
       startNode();
     } else {
       stop(up.get(random.nextInt(up.size())));
+    }
+  }
+
+  /** Affects one instance, or all instances as a shared flag does. */
+  private void trouble() {
+    long length = random.nextLong(random.nextBoolean() ? 2 * MINUTE : 2 * window);
+    int kind = random.nextInt(4);
+    boolean isShared = random.nextBoolean();
+    for (Node node : up()) {
+      if (isShared || random.nextBoolean()) {
+        node.troubles.add(new Range(now(), now() + length));
+        switch (kind) {
+          case 0 -> node.instance.executor.occupy(length);
+          case 1 -> node.hangsUntil = Math.max(node.hangsUntil, now() + length);
+          default -> {
+            node.flag = kind == 2 ? Flag.FALSE : Flag.THROWS;
+            after(length, () -> node.flag = Flag.TRUE);
+          }
+        }
+      }
     }
   }
 
@@ -269,6 +361,7 @@ final class JobHistory extends JobFixture {
           }
         };
     nodes.forEach(node -> add.accept(node + " with " + node.cron, new Range(node.from, node.to)));
+    nodes.forEach(node -> node.troubles.forEach(range -> add.accept("trouble on " + node, range)));
     started.forEach(run -> add.accept("run on " + run.node, new Range(run.start, run.end)));
     outages.forEach(range -> add.accept("outage", range));
     losses.forEach(range -> add.accept("lost writes", range));
@@ -283,6 +376,12 @@ final class JobHistory extends JobFixture {
     return started.stream()
         .anyMatch(
             run -> run.start <= scheduled + MAX_SKEW && recordedBy(run) >= scheduled - MAX_SKEW);
+  }
+
+  /** Returns whether the call for an earlier time has waited for its scheduler, and then run. */
+  boolean passedBeforeALateCall(long scheduled) {
+    return started.stream()
+        .anyMatch(run -> run.scheduled < scheduled && run.start >= scheduled - MAX_SKEW);
   }
 
   /** Returns whether Redis has lost the start of the run by that time. */
@@ -305,14 +404,10 @@ final class JobHistory extends JobFixture {
     return outages.stream().anyMatch(each -> each.from <= to && from <= each.to);
   }
 
-  /** Returns whether an instance with the attributes and Redis were up together for a minute. */
+  /** Returns whether Redis and an untroubled instance with the attributes were up for a minute. */
   boolean couldStart(long from, long to) {
     return LongStream.iterate(from, at -> at + MINUTE <= to, at -> at + SECOND)
         .filter(at -> !hasOutage(at, at + MINUTE))
-        .anyMatch(
-            at ->
-                nodes.stream()
-                    .anyMatch(
-                        node -> node.hasAttributes && node.from <= at && at + MINUTE <= node.to));
+        .anyMatch(at -> nodes.stream().anyMatch(node -> node.couldStart(at, at + MINUTE)));
   }
 }

@@ -433,7 +433,34 @@ class JobTimerTest extends JobFixture {
     assertThat(runs).containsExactly(MINUTE);
   }
 
+  @Test
+  void outage_isRetriedWhileTheSchedulerIsBusy() {
+    Instance instance = start(CRON);
+    advanceTo(SECOND);
+    outage = away;
+    advanceTo(MINUTE);
+    requests.clear();
+
+    instance.executor.occupy(MINUTE);
+    advanceTo(MINUTE + 100);
+
+    assertThat(requests).containsExactly(MINUTE + 20, MINUTE + 60);
+  }
+
   // ---- the check at startup
+
+  @Test
+  void start_behindABusyScheduler_readsTheRecordAsSoonAsRedisReplies() {
+    outage = away;
+    Instance instance = start(CRON);
+    instance.executor.occupy(2 * MINUTE);
+    advanceTo(SECOND);
+
+    outage = null;
+    advanceTo(MINUTE);
+
+    assertThat(requests).containsExactly(0L, 5 * SECOND);
+  }
 
   @Test
   void clockFarAhead_runsEachCronTimeByRedissClock(CapturedOutput output) {

@@ -23,9 +23,17 @@ final class VirtualExecutor extends ScheduledThreadPoolExecutor {
   /** The number of tasks that were scheduled with a fixed delay. */
   int fixedDelays;
 
+  private long busyUntilNanos;
+
   VirtualExecutor(VirtualRuntime time) {
     super(0);
     this.time = time;
+  }
+
+  /** Makes all tasks wait, as a long task on the only thread does. */
+  void occupy(long millis) {
+    long endNanos = time.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis);
+    busyUntilNanos = Math.max(busyUntilNanos, endNanos);
   }
 
   /** Returns the tasks that will run, the oldest first. */
@@ -75,7 +83,9 @@ final class VirtualExecutor extends ScheduledThreadPoolExecutor {
 
     @Override
     public void run() {
-      if (periodNanos == 0) {
+      if (time.nanoTime() < busyUntilNanos) {
+        time.schedule(Duration.ofNanos(busyUntilNanos - time.nanoTime()), this);
+      } else if (periodNanos == 0) {
         super.run();
       } else if (runAndReset()) {
         runAt(dueNanos + periodNanos);

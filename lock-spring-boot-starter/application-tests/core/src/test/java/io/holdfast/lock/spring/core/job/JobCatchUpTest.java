@@ -140,6 +140,7 @@ class JobCatchUpTest extends VirtualJobs {
         context -> {
           context.registerBean(Work.class, () -> work);
           context.registerBean(TaskScheduler.class, () -> time.create(Duration.ZERO));
+          time.controlChecks(context);
           setup.accept(context);
         };
     try (ConfigurableApplicationContext next =

@@ -336,19 +336,31 @@ class JobRecognitionTest extends VirtualJobs {
   }
 
   @Test
-  void callsOfAJob_showItsMethodToTracingAgents_andOtherTasksDoNot() {
+  void callsOfAJob_showItsMethodToTracingAgents_andChecksAreNoTasks() {
     start(Rate.class);
     start(Rate.class);
 
     time.advance(MINUTE);
 
     assertThat(time.tasks())
-        .as("two regular calls, a follow-up, and two checks at the start")
-        .hasSize(5)
-        .filteredOn(ScheduledMethodRunnable.class::isInstance)
-        .map(task -> ((ScheduledMethodRunnable) task).getMethod())
+        .as("two regular calls, and a follow-up")
         .hasSize(3)
+        .hasOnlyElementsOfType(ScheduledMethodRunnable.class)
+        .map(task -> ((ScheduledMethodRunnable) task).getMethod())
         .containsOnly(ClassUtils.getMethod(Rate.class, "run"));
+  }
+
+  @Test
+  @Tag("ci")
+  void reportOfASkippedRun_doesNotLookLikeACallToTracingAgents() throws InterruptedException {
+    ConfigurableApplicationContext instance = start(Cron.class, "job.cron=* * * * * *");
+
+    try (Lease held = instance.getBean(LockClient.class).lock("job").acquire()) {
+      time.advanceUntil(() -> count(instance, "holdfast.job.skips", "reason", "locked") > 0);
+      held.ensureHeld();
+    }
+
+    assertThat(time.tasks()).anyMatch(task -> !(task instanceof ScheduledMethodRunnable));
   }
 
   // ---- advice that changes the thread

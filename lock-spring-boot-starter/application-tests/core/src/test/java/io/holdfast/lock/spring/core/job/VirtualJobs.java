@@ -188,6 +188,7 @@ abstract class VirtualJobs {
     context.registerBean(Work.class, () -> work);
     context.registerBean(TaskScheduler.class, () -> time.create(skew));
     context.registerBean(SimpleMeterRegistry.class, () -> new SimpleMeterRegistry());
+    time.controlChecks(context);
     context.register(Scheduling.class);
     context.register(beans.toArray(Class<?>[]::new));
     context.register(LockAutoConfiguration.class, LockAnnotationAutoConfiguration.class);

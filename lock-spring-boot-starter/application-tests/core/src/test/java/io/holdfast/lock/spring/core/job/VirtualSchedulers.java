@@ -2,6 +2,8 @@ package io.holdfast.lock.spring.core.job;
 
 import static org.awaitility.Awaitility.await;
 
+import io.holdfast.lock.spi.TimeSource;
+import io.holdfast.lock.spring.internal.job.DistributedJobs;
 import io.holdfast.server.embedded.InMemoryRedis;
 import io.holdfast.server.faults.ServerFault;
 import java.time.Clock;
@@ -18,15 +20,19 @@ import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Delayed;
+import java.util.concurrent.Executor;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.PriorityBlockingQueue;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
+import org.springframework.beans.factory.config.BeanPostProcessor;
+import org.springframework.context.support.GenericApplicationContext;
 import org.springframework.scheduling.TaskScheduler;
 import org.springframework.scheduling.Trigger;
 import org.springframework.scheduling.support.SimpleTriggerContext;
+import org.springframework.test.util.ReflectionTestUtils;
 
 /**
  * Schedulers whose time passes only when the test says so, together with that of a server. Tasks
@@ -75,6 +81,39 @@ final class VirtualSchedulers {
   /** Returns a scheduler whose clock is wrong by the skew. */
   Scheduler create(Duration skew) {
     return new Scheduler(skew);
+  }
+
+  /** Makes the checks of an application's jobs run in this time, too. */
+  void controlChecks(GenericApplicationContext application) {
+    Scheduler scheduler = create(Duration.ZERO);
+    TimeSource timer =
+        new TimeSource() {
+          @Override
+          public long nanoTime() {
+            return System.nanoTime();
+          }
+
+          @Override
+          public Cancellable schedule(Duration delay, Runnable check) {
+            Call call = new Call(now.plus(delay), order.getAndIncrement(), scheduler, check);
+            calls.add(call);
+            return () -> calls.remove(call);
+          }
+        };
+    application
+        .getBeanFactory()
+        .addBeanPostProcessor(
+            new BeanPostProcessor() {
+              @Override
+              public Object postProcessAfterInitialization(Object bean, String name) {
+                if (bean instanceof DistributedJobs) {
+                  Object threads = ReflectionTestUtils.getField(bean, "threads");
+                  ReflectionTestUtils.setField(threads, "timer", timer);
+                  ReflectionTestUtils.setField(threads, "evaluations", (Executor) Runnable::run);
+                }
+                return bean;
+              }
+            });
   }
 
   /** Delays the next calls of a scheduler, as another task on its thread would. */

@@ -1,0 +1,101 @@
+package io.holdfast.lock.spring.internal.job;
+
+import io.holdfast.lock.spring.DistributedJob;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Evaluates the {@link JobCondition} of one job, before its calls and between them. Logs only the
+ * changes of the result, because a job may be paused for weeks. Thread-safe.
+ */
+final class ConditionEvaluator {
+
+  private static final Logger LOG = LoggerFactory.getLogger(DistributedJob.class.getName());
+
+  private final String job;
+  private final AtomicBoolean hasWarnedOfEmptyText = new AtomicBoolean();
+  private final AtomicBoolean isSkipping = new AtomicBoolean();
+  private final AtomicBoolean hasWarnedOfFailure = new AtomicBoolean();
+  private final AtomicBoolean isEvaluatingBetweenCalls = new AtomicBoolean();
+  private volatile BooleanSupplier condition = JobCondition.NONE;
+
+  ConditionEvaluator(String job) {
+    this.job = job;
+  }
+
+  /** Sets the condition, which is read again whenever the job's bean is created. */
+  void setCondition(BooleanSupplier declared) {
+    condition = declared;
+    if (declared.equals(JobCondition.EMPTY) && !hasWarnedOfEmptyText.getAndSet(true)) {
+      LOG.warn(
+          "The condition of job '{}' is empty after its placeholders are resolved, so this instance"
+              + " runs the job. A placeholder's default does not replace an empty value. Set the"
+              + " property to true or false",
+          job);
+    }
+  }
+
+  boolean hasCondition() {
+    return !condition.equals(JobCondition.NONE);
+  }
+
+  /**
+   * Evaluates the condition for a call, on the current thread.
+   *
+   * @throws IllegalStateException if the condition has failed
+   */
+  boolean evaluateForCall() {
+    boolean isTrue = evaluate();
+    boolean wasSkipping = isSkipping.getAndSet(!isTrue);
+    if (isTrue && wasSkipping) {
+      LOG.info("Job '{}' resumes on this instance, because its condition is true", job);
+    } else if (!isTrue && !wasSkipping) {
+      LOG.info("Job '{}' is skipped on this instance while its condition is false", job);
+    }
+    return isTrue;
+  }
+
+  /**
+   * Starts an evaluation between two calls, on another thread. A failure counts as false.
+   *
+   * @return false if the last such evaluation is still in progress, so that no result will follow
+   */
+  boolean tryEvaluateBetweenCalls(JobThreads threads, Consumer<Boolean> onResult) {
+    if (!hasCondition()) {
+      onResult.accept(true);
+      return true;
+    }
+    if (isEvaluatingBetweenCalls.getAndSet(true)) {
+      return false;
+    }
+    threads.evaluate(() -> onResult.accept(evaluateBetweenCalls(threads)));
+    return true;
+  }
+
+  private boolean evaluateBetweenCalls(JobThreads threads) {
+    try {
+      return evaluate();
+    } catch (RuntimeException | Error e) { // Also errors, because the evaluations have to go on.
+      if (!threads.isClosed() && !hasWarnedOfFailure.getAndSet(true)) {
+        LOG.warn(
+            "The condition of job '{}' has failed between two calls, so this instance makes up no"
+                + " run for now. Further failures between calls are not logged until an evaluation"
+                + " has succeeded",
+            job,
+            e);
+      }
+      return false;
+    } finally {
+      isEvaluatingBetweenCalls.set(false);
+    }
+  }
+
+  private boolean evaluate() {
+    boolean isTrue = condition.getAsBoolean();
+    hasWarnedOfFailure.set(false);
+    return isTrue;
+  }
+}

@@ -1,0 +1,130 @@
+package io.holdfast.lock.spring.internal.job;
+
+import io.holdfast.lock.spi.TimeSource;
+import io.holdfast.lock.spi.TimeSource.Cancellable;
+import io.holdfast.lock.spring.DistributedJob;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.ThreadPoolExecutor.DiscardPolicy;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The threads on which the jobs of an application check their records and conditions. These checks
+ * must neither occupy the application's scheduler nor wait for it.
+ *
+ * <p>The threads of the lock client would not do. A lazy client, or one that has started without
+ * Redis, has none yet, and a restart of the context replaces the client and drops its timers.
+ *
+ * <p>A thread exists only while checks are pending. So a job without {@code condition} and {@code
+ * catchUp} needs one only at the start and for retries. Thread-safe.
+ */
+final class JobThreads {
+
+  private static final Logger LOG = LoggerFactory.getLogger(DistributedJob.class.getName());
+
+  /** Longer than the pause between two evaluations, so that they reuse their thread. */
+  private static final long KEEP_ALIVE_SECONDS = 15;
+
+  private final TimeSource timer;
+  private final Executor evaluations;
+  private final List<ExecutorService> pools;
+  private volatile boolean isClosed;
+
+  /**
+   * Uses the given threads.
+   *
+   * @param pools are shut down by {@link #close}
+   */
+  JobThreads(TimeSource timer, Executor evaluations, List<ExecutorService> pools) {
+    this.timer = timer;
+    this.evaluations = evaluations;
+    this.pools = pools;
+  }
+
+  /** Returns threads that have the application's class loader. None is started yet. */
+  static JobThreads create(@Nullable ClassLoader loader) {
+    ScheduledThreadPoolExecutor timer =
+        new ScheduledThreadPoolExecutor(1, daemons("lock-jobs-", loader), new DiscardPolicy());
+    timer.setRemoveOnCancelPolicy(true);
+    timer.setKeepAliveTime(KEEP_ALIVE_SECONDS, TimeUnit.SECONDS);
+    timer.allowCoreThreadTimeOut(true);
+    // Each job has at most one evaluation in progress, which limits this pool.
+    ExecutorService evaluations =
+        new ThreadPoolExecutor(
+            0,
+            Integer.MAX_VALUE,
+            KEEP_ALIVE_SECONDS,
+            TimeUnit.SECONDS,
+            new SynchronousQueue<>(),
+            daemons("lock-condition-", loader),
+            new DiscardPolicy());
+    return new JobThreads(new SystemTimer(timer), evaluations, List.of(timer, evaluations));
+  }
+
+  /** The threads inherit nothing from the thread that happens to start them. */
+  private static ThreadFactory daemons(String prefix, @Nullable ClassLoader loader) {
+    AtomicInteger count = new AtomicInteger();
+    return task -> {
+      Thread thread = new Thread(null, task, prefix + count.incrementAndGet(), 0, false);
+      thread.setDaemon(true);
+      thread.setContextClassLoader(loader);
+      return thread;
+    };
+  }
+
+  /** Runs a check after the delay. All jobs share its thread, so it may wait only for a client. */
+  Cancellable schedule(long waitMillis, Runnable check) {
+    return timer.schedule(Duration.ofMillis(waitMillis), logFailureOf(check));
+  }
+
+  /** Runs code of the application on a thread of its own, because that code may hang. */
+  void evaluate(Runnable evaluation) {
+    evaluations.execute(logFailureOf(evaluation));
+  }
+
+  private static Runnable logFailureOf(Runnable task) {
+    return () -> {
+      try {
+        task.run();
+      } catch (RuntimeException | Error e) {
+        LOG.error("Unexpected error in a check of a scheduled job", e);
+      }
+    };
+  }
+
+  boolean isClosed() {
+    return isClosed;
+  }
+
+  /** Drops all checks, and interrupts those in progress. Does not wait for them. */
+  void close() {
+    isClosed = true;
+    pools.forEach(ExecutorService::shutdownNow);
+  }
+
+  private record SystemTimer(ScheduledExecutorService executor) implements TimeSource {
+
+    @Override
+    public long nanoTime() {
+      return System.nanoTime();
+    }
+
+    @Override
+    public Cancellable schedule(Duration delay, Runnable task) {
+      Future<?> future = executor.schedule(task, delay.toMillis(), TimeUnit.MILLISECONDS);
+      return () -> future.cancel(false);
+    }
+  }
+}
