@@ -8,6 +8,7 @@ import io.holdfast.lock.DistributedLock;
 import io.holdfast.lock.Lease;
 import io.holdfast.lock.LockClient;
 import io.holdfast.lock.LockException;
+import io.holdfast.lock.LockOptions;
 import io.holdfast.lock.contract.KindsContractTest;
 import io.holdfast.lock.history.LeaseHistory;
 import io.holdfast.lock.history.LeaseRecorder;
@@ -15,12 +16,17 @@ import io.holdfast.lock.redis.HazardPolicy;
 import io.holdfast.lock.redis.RedisLocks;
 import io.holdfast.lock.redis.testing.RedisContract;
 import io.holdfast.lock.spi.LockKind;
+import io.holdfast.lock.testkit.RealTime;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -33,8 +39,12 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 abstract class FailingMastersContract extends KindsContractTest {
 
   private static final int CLIENTS = 3;
-  private static final int FAILOVERS = 4;
+  private static final int FAILOVERS = 5;
+  private static final int LEASES_AFTER_A_FAILOVER = 25;
   private static final Duration CALM = Duration.ofSeconds(2);
+
+  /** An event waits for up to three conditions, each for 30 seconds. */
+  private static final Duration LONGEST_EVENT = CALM.plusSeconds(3 * 30);
 
   private static Disruptions disruptions;
 
@@ -49,7 +59,8 @@ abstract class FailingMastersContract extends KindsContractTest {
   /** Stops the failures. Call it before closing the deployment. */
   static void end() throws Exception {
     disruptions.close();
-    assertThat(disruptions.events()).isGreaterThan(FAILOVERS);
+    assertThat(disruptions.events()).isGreaterThanOrEqualTo(FAILOVERS);
+    TOLERATED_FAILURES.assertFewWereTolerated();
   }
 
   /** Returns a builder with the address of the deployment. */
@@ -67,11 +78,21 @@ abstract class FailingMastersContract extends KindsContractTest {
 
   @Override
   public LockClient newClient() {
-    return builder()
-        .hazards(HazardPolicy.OFF)
-        .meterRegistry(TOLERATED_FAILURES.ofNewClient())
-        .awaitReplicas(1, Duration.ofMillis(300))
-        .connect();
+    return connect(TOLERATED_FAILURES.ofNewClient());
+  }
+
+  /** Retries, because a client does not connect while there is no master. */
+  private LockClient connect(MeterRegistry meters) {
+    return eventually()
+        .pollDelay(Duration.ZERO)
+        .until(
+            () ->
+                builder()
+                    .hazards(HazardPolicy.OFF)
+                    .meterRegistry(meters)
+                    .awaitReplicas(1, Duration.ofMillis(300))
+                    .connect(),
+            Objects::nonNull);
   }
 
   /** The next test opens its own clients, so that only their failures are tolerated. */
@@ -85,28 +106,42 @@ abstract class FailingMastersContract extends KindsContractTest {
     eventually().untilAsserted(() -> RedisContract.deleteAt(uri(), family, lockName));
   }
 
+  /**
+   * The leases last an hour, so a lock that a failover leaves behind stops all work. The clients
+   * are not registered with the tolerated failures, because nothing excuses a second holder.
+   */
   @Test
-  void lock_acrossFailovers_hasOneHolder() throws Exception {
+  void lock_acrossFailovers_hasOneHolderAndIsGrantedAfterEach() throws Exception {
     LeaseHistory history = new LeaseHistory();
-    int enough = disruptions.events() + FAILOVERS;
+    LockOptions options = LockOptions.builder().leaseTime(RealTime.OUTLASTS_WAITS).build();
+    AtomicBoolean isDone = new AtomicBoolean();
     ExecutorService threads = Executors.newFixedThreadPool(CLIENTS);
     List<LockClient> clients = new ArrayList<>();
     List<Future<?>> workers = new ArrayList<>();
     try {
       for (int i = 0; i < CLIENTS; i++) {
-        eventually().until(() -> clients.add(newClient()));
+        clients.add(connect(new SimpleMeterRegistry()));
         DistributedLock lock =
             new LeaseRecorder("client-" + i, history::add)
-                .record(clients.get(i).lock("fought-for"));
+                .record(clients.get(i).lock("fought-for", options));
         workers.add(
             threads.submit(
                 () -> {
-                  while (disruptions.events() < enough) {
+                  while (!isDone.get()) {
                     holdOnce(lock);
                   }
                   return null;
                 }));
       }
+      for (int i = 0; i < FAILOVERS; i++) {
+        int eventsBefore = disruptions.events();
+        await().atMost(LONGEST_EVENT).until(() -> disruptions.events() > eventsBefore);
+        int leasesBefore = history.size();
+        eventually()
+            .alias("leases after a failover")
+            .until(() -> history.size() > leasesBefore + LEASES_AFTER_A_FAILOVER);
+      }
+      isDone.set(true);
       for (Future<?> worker : workers) {
         worker.get(90, SECONDS);
       }
@@ -116,7 +151,6 @@ abstract class FailingMastersContract extends KindsContractTest {
     }
 
     assertThat(history.violations()).isEmpty();
-    assertThat(history.size()).isGreaterThan(100);
   }
 
   private static void holdOnce(DistributedLock lock) throws InterruptedException {

@@ -1,5 +1,7 @@
 package io.holdfast.lock.redis.contract;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.holdfast.lock.LeaseLostException;
 import io.holdfast.lock.LockUnavailableException;
 import io.holdfast.lock.spi.BackendException;
@@ -10,6 +12,7 @@ import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntSupplier;
 import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
@@ -22,7 +25,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Tolerates a failed test if there was a disruption and a client reported it as docs/operations.md
  * describes: by an exception or in its meters. A failure that was not reported, or without a
- * disruption, still fails the test.
+ * disruption, still fails the test. Tests run concurrently, so each has its own record of clients.
  */
 final class ToleratedFailures implements BeforeEachCallback, TestExecutionExceptionHandler {
 
@@ -35,9 +38,15 @@ final class ToleratedFailures implements BeforeEachCallback, TestExecutionExcept
   private static final List<Class<? extends Exception>> REPORTED_EXCEPTIONS =
       List.of(LockUnavailableException.class, LeaseLostException.class, BackendException.class);
 
-  private final List<MeterRegistry> clients = new CopyOnWriteArrayList<>();
+  /** The phase in which a test began, and the meters of the clients that it has opened. */
+  private record TestRun(int firstPhase, List<MeterRegistry> clients) {}
+
+  /** Inherited by the threads that run a test's methods, and by those that the test starts. */
+  private static final ThreadLocal<TestRun> CURRENT = new InheritableThreadLocal<>();
+
   private final IntSupplier phase;
-  private int phaseBefore;
+  private final AtomicInteger tests = new AtomicInteger();
+  private final AtomicInteger tolerated = new AtomicInteger();
 
   /**
    * Creates the extension for tests with disruptions.
@@ -51,22 +60,23 @@ final class ToleratedFailures implements BeforeEachCallback, TestExecutionExcept
   /** Returns the meter registry for a new client of the current test. */
   MeterRegistry ofNewClient() {
     MeterRegistry meters = new SimpleMeterRegistry();
-    clients.add(meters);
+    CURRENT.get().clients().add(meters);
     return meters;
   }
 
   @Override
   public void beforeEach(ExtensionContext context) {
-    clients.clear();
-    phaseBefore = phase.getAsInt();
+    tests.incrementAndGet();
+    CURRENT.set(new TestRun(phase.getAsInt(), new CopyOnWriteArrayList<>()));
   }
 
   @Override
   public void handleTestExecutionException(ExtensionContext context, Throwable failure)
       throws Throwable {
-    boolean wasDisrupted = phaseBefore % 2 == 1 || phase.getAsInt() != phaseBefore;
+    TestRun test = CURRENT.get();
+    boolean wasDisrupted = test.firstPhase() % 2 == 1 || phase.getAsInt() != test.firstPhase();
     List<String> reported =
-        clients.stream()
+        test.clients().stream()
             .flatMap(one -> one.getMeters().stream())
             .filter(ToleratedFailures::indicatesFailure)
             .map(meter -> meter.getId().toString())
@@ -75,6 +85,15 @@ final class ToleratedFailures implements BeforeEachCallback, TestExecutionExcept
       throw failure;
     }
     LOG.warn("{} is tolerated: {}; {}", context.getDisplayName(), failure, reported);
+    tolerated.incrementAndGet();
+  }
+
+  /** Fails if so many failures were tolerated that the contract shows little, and counts anew. */
+  void assertFewWereTolerated() {
+    int all = tests.getAndSet(0);
+    int failed = tolerated.getAndSet(0);
+    LOG.info("The failures of {} of {} tests were tolerated", failed, all);
+    assertThat(failed).as("tolerated failures in %s tests", all).isLessThanOrEqualTo(1 + all / 5);
   }
 
   private static boolean indicatesFailure(Meter meter) {
