@@ -29,7 +29,8 @@ import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
  * The master's host vanishes: every packet to it and from it is dropped. The host is a network
- * namespace of this test, which only root can create.
+ * namespace of this test, which only root can create. Other users need {@code sudo} without a
+ * password.
  */
 @DisplayName("[real] Sentinel")
 @Tag("failover")
@@ -42,6 +43,8 @@ class LostHostIT {
   private static final String NEAR = "10.203.17.1";
   private static final String FAR = "10.203.17.2";
   private static final int PORT = 6379;
+  private static final String USER = System.getProperty("user.name");
+  private static final String AS_ROOT = USER.equals("root") ? "" : "sudo --non-interactive ";
 
   private static final LockOptions PATIENT =
       LockOptions.builder()
@@ -53,8 +56,10 @@ class LostHostIT {
   private RealRedis replica;
   private RealRedis sentinel;
 
-  static boolean canCreateHosts() {
-    return System.getProperty("user.name").equals("root")
+  static boolean canCreateHosts() throws Exception {
+    return (AS_ROOT.isEmpty()
+            || (Files.isExecutable(Path.of("/usr/bin/sudo"))
+                && start("true").start().waitFor() == 0))
         && Files.isExecutable(Path.of("/usr/sbin/ip"))
         && Files.isExecutable(Path.of("/usr/sbin/iptables"))
         && RealRedis.isAvailable();
@@ -68,9 +73,9 @@ class LostHostIT {
     run("ip link set holdfast0 up");
     onHost("ip address add " + FAR + "/30 dev holdfast1");
     onHost("ip link set holdfast1 up");
-    master =
-        start("ip netns exec " + HOST + " redis-server --protected-mode no --appendonly no")
-            .start();
+    // The server belongs to the test's user, who could not end a process of root.
+    String server = "setpriv --reuid " + USER + " redis-server --protected-mode no --appendonly no";
+    master = start("ip netns exec " + HOST + " " + server).start();
     replica =
         RealRedis.start(
             "--bind", "127.0.0.1", NEAR, "--protected-mode", "no", "--replicaof", FAR, "6379");
@@ -93,13 +98,14 @@ class LostHostIT {
   void stop() throws Exception {
     sentinel.close();
     replica.close();
+    master.descendants().forEach(ProcessHandle::destroyForcibly);
     master.destroyForcibly().waitFor();
     run("ip link delete holdfast0");
     run("ip netns delete " + HOST);
   }
 
   private static ProcessBuilder start(String command) throws IOException {
-    return new ProcessBuilder(List.of(command.split(" ")))
+    return new ProcessBuilder(List.of((AS_ROOT + command).split(" ")))
         .directory(Files.createTempDirectory("holdfast-host").toFile())
         .redirectErrorStream(true)
         .redirectOutput(ProcessBuilder.Redirect.DISCARD);
