@@ -1,5 +1,6 @@
 package io.holdfast.examples.benchmarks;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -15,8 +16,9 @@ import org.jspecify.annotations.Nullable;
 record Lab(ServerProcess real, ServerProcess embedded, Effort effort, @Nullable OtherVersion other)
     implements AutoCloseable {
 
-  static Lab open(Effort effort, @Nullable OtherVersion other) throws InterruptedException {
-    ServerProcess real = ServerProcess.real();
+  static Lab open(Effort effort, Duration delay, @Nullable OtherVersion other)
+      throws InterruptedException {
+    ServerProcess real = delay.isZero() ? ServerProcess.real() : ServerProcess.realBehind(delay);
     try {
       return new Lab(real, ServerProcess.embedded(), effort, other);
     } catch (RuntimeException e) {

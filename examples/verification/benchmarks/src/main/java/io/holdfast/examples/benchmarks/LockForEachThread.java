@@ -5,10 +5,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 
-/** Many threads of one client acquire and release locks at the same time, each its own. */
+/** Threads of one client acquire and release locks at the same time, each its own. */
 final class LockForEachThread implements Case {
 
-  private static final int THREADS = 32;
   private static final List<Contender> CONTENDERS =
       List.of(
           Contender.HOLDFAST,
@@ -21,9 +20,15 @@ final class LockForEachThread implements Case {
           Contender.SHEDLOCK_SAFE,
           Contender.SHEDLOCK_ON_HOLDFAST);
 
+  private final int threads;
+
+  LockForEachThread(int threads) {
+    this.threads = threads;
+  }
+
   @Override
   public String title() {
-    return "%d threads, a lock each".formatted(THREADS);
+    return threads == 1 ? "1 thread" : "%d threads, a lock each".formatted(threads);
   }
 
   @Override
@@ -31,7 +36,7 @@ final class LockForEachThread implements Case {
     Series found = new Series(title(), "pairs/s");
     ServerCpu cpu = new ServerCpu(title(), lab.real());
     Map<Contender, Subject> subjects = new LinkedHashMap<>();
-    try (Loops loops = new Loops(THREADS, "benchmark-own-")) {
+    try (Loops loops = new Loops(threads, "benchmark-own-")) {
       for (Contender contender : lab.contenders(CONTENDERS)) {
         Subject subject = contender.open(lab.real());
         subjects.put(contender, subject);
@@ -51,13 +56,13 @@ final class LockForEachThread implements Case {
       cpu.close();
     }
     report.add(found);
-    String fenced = Contender.RAW_FENCED.name();
-    double ours = found.ratio(Contender.HOLDFAST.name(), fenced);
-    report.add(
-        Row.measured(
-            title() + ": throughput against " + fenced,
-            Report.times(ours),
-            Report.ratios(found, fenced)));
+    for (String peer : List.of(Contender.RAW_FENCED.name(), Contender.SHEDLOCK.name())) {
+      report.add(
+          Row.measured(
+              title() + ": throughput against " + peer,
+              Report.times(found.ratio(Contender.HOLDFAST.name(), peer)),
+              Report.ratios(found, peer)));
+    }
     cpu.report(report);
   }
 
