@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
  * Performance compared with real servers in the same run: the figures in this module's docs. Needs
  * an idle machine.
  */
-@Tag("failover")
+@Tag("figures")
 class TopologyFiguresIT {
 
   private static final int ROUNDS = 7;
