@@ -85,6 +85,7 @@ abstract class FailingMastersContract extends KindsContractTest {
   private LockClient connect(MeterRegistry meters) {
     return eventually()
         .pollDelay(Duration.ZERO)
+        .pollInterval(Duration.ofMillis(500)) // Each attempt starts and ends a client's threads.
         .until(
             () ->
                 builder()
