@@ -52,7 +52,7 @@ public record Document(Path path, String text) {
   }
 
   /** The code spans of the text. */
-  List<String> spans() {
+  public List<String> spans() {
     return groups(SPAN, prose());
   }
 

@@ -8,6 +8,10 @@ import org.springframework.jdbc.core.simple.JdbcClient;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.stereotype.Service;
 
+/**
+ * Sends mails after the commit, as docs/payments.md describes. {@link Mailer} is your client for
+ * the mail server.
+ */
 @Service
 class Mails {
   @Autowired JdbcClient jdbc;

@@ -24,6 +24,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
@@ -208,6 +210,26 @@ abstract class OutboxContract {
     assertThat(server.calls).hasSize(2);
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"payment", "mail"})
+  void alert_countsARowThatHasFailedForAnHour(String table) {
+    startWithoutSchedule().onCall = OutboxContract::fail;
+    insertPayments(1);
+    mails().sendAfterCommit(RECEIPT);
+    assertThat(alert(table)).isZero();
+
+    pass(Duration.ofMinutes(61));
+    sendPending(instances.first());
+    mails().sendPending();
+
+    assertThat(alert(table)).isOne();
+  }
+
+  private int alert(String table) {
+    String query = PaymentsIT.statementOfThePage("SELECT COUNT(*) FROM " + table);
+    return jdbc.sql(query).query(Integer.class).single();
+  }
+
   private Receiver startWithoutSchedule() {
     instances =
         TwoInstancesFixture.onDatabase(database, Application.class, NoOpTaskScheduler.class);
@@ -243,7 +265,9 @@ abstract class OutboxContract {
   /** The database's clock cannot be advanced, so this moves all rows into the past. */
   private void pass(Duration time) {
     for (String table : List.of("payment", "mail")) {
-      String update = "UPDATE %s SET due = due - INTERVAL '%d' SECOND";
+      String update =
+          "UPDATE %s SET due = due - INTERVAL '%2$d' SECOND, created = created - INTERVAL '%2$d'"
+              + " SECOND";
       jdbc.sql(update.formatted(table, time.toSeconds())).update();
     }
   }

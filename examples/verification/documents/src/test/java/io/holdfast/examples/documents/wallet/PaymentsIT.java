@@ -223,6 +223,13 @@ class PaymentsIT {
     jdbc.sql("CREATE TABLE account (id BIGINT PRIMARY KEY, balance BIGINT)").update();
   }
 
+  static String statementOfThePage(String start) {
+    return Document.named("docs/payments.md").spans().stream()
+        .filter(span -> span.startsWith(start))
+        .findFirst()
+        .orElseThrow();
+  }
+
   static void openAccount(TwoInstancesFixture fixture) {
     fixture.jdbc().sql("INSERT INTO account VALUES (42, 100)").update();
   }
