@@ -11,9 +11,9 @@ import io.holdfast.lock.LockException;
 import io.holdfast.lock.spring.DistributedLock;
 import io.holdfast.lock.spring.LockAssert;
 import io.holdfast.lock.spring.core.LockFixture;
-import io.holdfast.lock.spring.libraries.FrameworksCode.Accounts;
-import io.holdfast.lock.spring.libraries.FrameworksCode.Payment;
-import io.holdfast.lock.spring.libraries.FrameworksCode.PaymentWriter;
+import io.holdfast.lock.spring.libraries.BatchExample.Accounts;
+import io.holdfast.lock.spring.libraries.BatchExample.Payment;
+import io.holdfast.lock.spring.libraries.BatchExample.PaymentWriter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -105,7 +105,7 @@ abstract class SpringBatchContract extends LockFixture {
                       payments(steps, context)
                           .processor(payment -> payment)
                           .taskExecutor(new SimpleAsyncTaskExecutor())
-                          .transactionAttribute(FrameworksCode.readCommitted())
+                          .transactionAttribute(BatchExample.readCommitted())
                           .build();
 
               Stream.generate(() -> onNewThread(() -> run(step)))
@@ -136,7 +136,7 @@ abstract class SpringBatchContract extends LockFixture {
                           })
                       .transactionAttribute(
                           isReadCommitted
-                              ? FrameworksCode.readCommitted()
+                              ? BatchExample.readCommitted()
                               : new DefaultTransactionAttribute())
                       .build());
         });
@@ -276,7 +276,7 @@ abstract class SpringBatchContract extends LockFixture {
         .<Payment, Payment>chunk(CHUNK_SIZE)
         .transactionManager(transactions)
         .reader(pagingReader())
-        .writer(FrameworksCode.skippingEmptyChunks(context.getBean(PaymentWriter.class)));
+        .writer(BatchExample.skippingEmptyChunks(context.getBean(PaymentWriter.class)));
   }
 
   private ItemReader<Payment> pagingReader() {
