@@ -448,7 +448,8 @@ public record LockProperties(
    * <ol>
    *   <li>A call that has waited one second for another holder fails with a {@code
    *       LockUnavailableException}. Free locks are still granted. A thread that holds another lock
-   *       may keep waiting, and so may the thread that stops the application.
+   *       may keep waiting, so that it can finish its work. So may the thread that stops the
+   *       application, which runs the {@code @PreDestroy} methods.
    *   <li>The work of {@code LeaderElection.lead} is interrupted, and awaited for up to half of the
    *       time. After that, the leader counts as a holder.
    *   <li>Spring waits for requests and then for scheduled methods, each for up to {@code

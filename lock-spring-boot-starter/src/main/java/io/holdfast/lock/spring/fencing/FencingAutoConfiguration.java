@@ -174,14 +174,28 @@ import org.springframework.util.function.SingletonSupplier;
  * set_config('search_path', ?, true)} does not count as that statement, unless the query also
  * selects something else or has nested parentheses.
  *
+ * <p>Any other statement that switches the schema can count as the first statement. A method that
+ * starts in the default schema and switches with such a statement then stores its token in the
+ * default schema, which needs the table too. A method that is called with the tenant's schema
+ * already selected stores its token in the tenant's schema. Fencing cannot protect these two
+ * methods from each other, even if they share a lock.
+ *
  * <h2>After a pause or a loss of data</h2>
  *
  * <p>If the database has ended the session of a paused holder, the holder's rollback fails, so
  * Spring may log {@code Application exception overridden by rollback exception}. The database has
  * already rolled back.
  *
+ * <p>docs/fencing.md lists the settings that end such sessions on the tested databases. Oracle has
+ * {@code MAX_IDLE_BLOCKER_TIME}, and Db2 has a {@code CONNECTIONIDLETIME} threshold with the action
+ * {@code STOP EXECUTION}. SQL Server has no such setting, so end blocking sessions with a scheduled
+ * job.
+ *
  * <p>If Redis loses its data while its clock is behind, the database rejects one valid call, and
- * Holdfast raises the tokens.
+ * Holdfast raises the tokens. After each rejection, Holdfast checks in Redis whether the rejected
+ * call still holds its lease. If the lease is lost, a later holder has taken the lock, so the
+ * tokens are correct and stay unchanged. If the lease is still held, no later holder can have
+ * stored the greater token, so Holdfast gives later leases tokens above the stored value.
  *
  * <h2>Caches and replicas</h2>
  *

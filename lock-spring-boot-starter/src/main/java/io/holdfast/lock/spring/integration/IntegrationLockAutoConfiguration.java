@@ -22,6 +22,19 @@ import org.springframework.integration.support.locks.LockRegistry;
  * Creates the lock registry of an application that uses Spring Integration and has no registry.
  * This configuration is ordered last, and therefore also backs off for the registries of other
  * auto-configurations.
+ *
+ * <p>A binder of Spring Cloud Stream can have a registry of its own. Holdfast's registry is then
+ * hidden from the binder, so that the binder's locks do not move to Redis by accident. The binder
+ * does use Holdfast's registry in these cases:
+ *
+ * <ul>
+ *   <li>A bean of the application injects Holdfast's registry.
+ *   <li>The application declares a {@link HoldfastLockRegistry} bean itself.
+ *   <li>The application uses lazy initialization. The starter then cannot tell whether a bean needs
+ *       the registry.
+ *   <li>The application's settings contain {@code holdfast.lock.integration.enabled=true}. Leaving
+ *       the property out also creates the registry, but keeps it hidden from the binder.
+ * </ul>
  */
 @AutoConfiguration(afterName = "io.holdfast.lock.spring.autoconfigure.LockAutoConfiguration")
 @AutoConfigureOrder(Ordered.LOWEST_PRECEDENCE)

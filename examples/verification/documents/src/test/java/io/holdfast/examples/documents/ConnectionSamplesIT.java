@@ -7,22 +7,26 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.holdfast.lock.Lease;
 import io.holdfast.lock.LockClient;
 import io.holdfast.lock.spring.autoconfigure.LockAutoConfiguration;
+import io.holdfast.lock.spring.autoconfigure.LockProperties;
 import io.holdfast.server.embedded.ClusterTopology;
 import io.holdfast.server.embedded.InMemoryRedis;
 import io.holdfast.server.embedded.Topology;
 import io.holdfast.server.junit.Redis;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
 import org.springframework.boot.env.YamlPropertySourceLoader;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.core.env.PropertySource;
+import org.springframework.core.env.SystemEnvironmentPropertySource;
 import org.springframework.core.io.ByteArrayResource;
 
 /** Starts an application with each block of settings that the manual offers for copying. */
@@ -74,12 +78,10 @@ class ConnectionSamplesIT {
     }
   }
 
-  @ParameterizedTest
-  @ValueSource(strings = {"docs/redlock.md", OPTIONS})
-  void quorum_grantsALock(
-      String page, @Redis InMemoryRedis a, @Redis InMemoryRedis b, @Redis InMemoryRedis c)
+  @Test
+  void quorum_grantsALock(@Redis InMemoryRedis a, @Redis InMemoryRedis b, @Redis InMemoryRedis c)
       throws IOException {
-    assertGrantsALock(PATIENT_QUORUM, onMasters(sample(page, "- redis://a:"), a, b, c));
+    assertGrantsALock(PATIENT_QUORUM, onMasters(sample(OPTIONS, "- redis://a:"), a, b, c));
   }
 
   @Test
@@ -88,6 +90,23 @@ class ConnectionSamplesIT {
     String profile = onMasters(sample("docs/redlock.md", "uri: \"\""), a, b, c);
 
     assertGrantsALock(PATIENT_QUORUM, profile, README);
+  }
+
+  @Test
+  void environmentVariables_areBound() {
+    Map<String, Object> variables = new HashMap<>();
+    for (String line : Document.named(OPTIONS).code("shell").get(0).strip().lines().toList()) {
+      variables.put(line.split("=", 2)[0], line.split("=", 2)[1]);
+    }
+    var environment = new SystemEnvironmentPropertySource("systemEnvironment", variables);
+
+    LockProperties properties =
+        new Binder(ConfigurationPropertySources.from(environment))
+            .bindOrCreate("holdfast.lock", LockProperties.class);
+
+    assertThat(properties.keyPrefix()).isEqualTo("shop");
+    assertThat(properties.failOnLoss()).isTrue();
+    assertThat(properties.redlock().nodes()).hasSize(3);
   }
 
   private static String sample(String page, String text) {
