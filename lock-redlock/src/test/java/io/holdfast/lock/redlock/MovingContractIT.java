@@ -3,27 +3,26 @@ package io.holdfast.lock.redlock;
 import io.holdfast.lock.LockClient;
 import io.holdfast.lock.contract.CapacityChangeContract;
 import io.holdfast.lock.contract.Deployment;
+import io.holdfast.lock.contract.ExclusiveKindsContractTest;
 import io.holdfast.lock.contract.LatchContract;
 import io.holdfast.lock.contract.MixedClients;
 import io.holdfast.lock.contract.ObservationContract;
-import io.holdfast.lock.contract.SharedKindsContractTest;
+import io.holdfast.lock.contract.ReadWriteContract;
+import io.holdfast.lock.contract.SemaphoreContract;
+import io.holdfast.lock.contract.UnorderedReadWriteContract;
+import io.holdfast.lock.contract.UnorderedSemaphoreContract;
 import io.holdfast.lock.redis.testing.RedisContract;
 import io.holdfast.lock.spi.LockKind.Family;
 import io.holdfast.lock.testkit.RealTime;
 import io.holdfast.server.embedded.InMemoryRedis;
-import java.lang.reflect.Method;
 import java.time.Duration;
 import java.util.List;
-import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.ExtendWith;
-import org.junit.jupiter.api.extension.ExtensionContext;
-import org.junit.jupiter.api.extension.InvocationInterceptor;
-import org.junit.jupiter.api.extension.ReflectiveInvocationContext;
 
 /**
  * The lock contract during a move, with moving clients beside old or new ones. The name of each
@@ -119,7 +118,7 @@ class MovingContractIT {
   }
 
   /** The contracts that hold for every move. */
-  abstract static class InMove extends SharedKindsContractTest {
+  abstract static class InMove extends ExclusiveKindsContractTest {
 
     private final Move move;
 
@@ -156,43 +155,63 @@ class MovingContractIT {
     public void delete(Family family, String lockName) {
       move.delete(family, lockName);
     }
+
+    /** For moves between single servers, because a quorum has no latches. */
+    abstract class Latches extends LatchContract {
+      @Override
+      protected Deployment deployment() {
+        return InMove.this;
+      }
+    }
   }
 
-  abstract static class BetweenServers extends InMove {
+  /** All clients wait in the queue of the previous side, so the order of waiters holds. */
+  abstract static class WithoutNewClients extends InMove {
 
-    BetweenServers(State first, State second) {
-      super(1, 1, first, second);
+    WithoutNewClients(int previousServers, int currentServers, State first, State second) {
+      super(previousServers, currentServers, first, second);
     }
 
     @Nested
-    class Latch extends LatchContract {
+    class ReadWrite extends ReadWriteContract {
       @Override
       protected Deployment deployment() {
-        return BetweenServers.this;
+        return WithoutNewClients.this;
+      }
+    }
+
+    @Nested
+    class Semaphore extends SemaphoreContract {
+      @Override
+      protected Deployment deployment() {
+        return WithoutNewClients.this;
       }
     }
   }
 
   /**
-   * Leaves out the tests of the order of waiters. A moving waiter joins the queue of the current
-   * side only when it has the previous half, so a new client can overtake it.
+   * A moving waiter joins the queue of the current side only when it has the previous half, so a
+   * new client can overtake it.
    */
-  static final class WithoutOrder implements InvocationInterceptor {
+  abstract static class WithNewClients extends InMove {
 
-    private static final Set<String> TESTS_OF_ORDER =
-        Set.of(
-            "reader_whileAWriterWaits_isNotGrantedFirst",
-            "reader_behindAQueuedReaderAndWriter_isGrantedAfterTheWriter",
-            "largeRequest_isNotOvertakenByALaterSmallOne");
+    WithNewClients(int previousServers, int currentServers, State first, State second) {
+      super(previousServers, currentServers, first, second);
+    }
 
-    @Override
-    public void interceptTestMethod(
-        Invocation<Void> test, ReflectiveInvocationContext<Method> method, ExtensionContext context)
-        throws Throwable {
-      if (TESTS_OF_ORDER.contains(method.getExecutable().getName())) {
-        test.skip();
-      } else {
-        test.proceed();
+    @Nested
+    class ReadWrite extends UnorderedReadWriteContract {
+      @Override
+      protected Deployment deployment() {
+        return WithNewClients.this;
+      }
+    }
+
+    @Nested
+    class Semaphore extends UnorderedSemaphoreContract {
+      @Override
+      protected Deployment deployment() {
+        return WithNewClients.this;
       }
     }
   }
@@ -200,11 +219,14 @@ class MovingContractIT {
   /** An old or new client changes the capacity of one side, and reads the term of one side. */
   @Nested
   @Tag("slow")
-  class OnlyMoving extends BetweenServers {
+  class OnlyMoving extends WithoutNewClients {
 
     OnlyMoving() {
-      super(State.MOVING, State.MOVING);
+      super(1, 1, State.MOVING, State.MOVING);
     }
+
+    @Nested
+    class Latch extends Latches {}
 
     @Nested
     class CapacityChange extends CapacityChangeContract {
@@ -229,41 +251,51 @@ class MovingContractIT {
   }
 
   @Nested
-  class MovingThenOld extends BetweenServers {
+  class MovingThenOld extends WithoutNewClients {
     MovingThenOld() {
-      super(State.MOVING, State.OLD);
+      super(1, 1, State.MOVING, State.OLD);
     }
+
+    @Nested
+    class Latch extends Latches {}
   }
 
   @Nested
   @Tag("slow")
-  class OldThenMoving extends BetweenServers {
+  class OldThenMoving extends WithoutNewClients {
     OldThenMoving() {
-      super(State.OLD, State.MOVING);
+      super(1, 1, State.OLD, State.MOVING);
     }
+
+    @Nested
+    class Latch extends Latches {}
   }
 
   @Nested
   @Tag("slow")
-  @ExtendWith(WithoutOrder.class)
-  class MovingThenNew extends BetweenServers {
+  class MovingThenNew extends WithNewClients {
     MovingThenNew() {
-      super(State.MOVING, State.NEW);
+      super(1, 1, State.MOVING, State.NEW);
     }
+
+    @Nested
+    class Latch extends Latches {}
   }
 
   @Nested
   @Tag("slow")
-  @ExtendWith(WithoutOrder.class)
-  class NewThenMoving extends BetweenServers {
+  class NewThenMoving extends WithNewClients {
     NewThenMoving() {
-      super(State.NEW, State.MOVING);
+      super(1, 1, State.NEW, State.MOVING);
     }
+
+    @Nested
+    class Latch extends Latches {}
   }
 
   @Nested
   @Tag("slow")
-  class ToQuorumMovingThenOld extends InMove {
+  class ToQuorumMovingThenOld extends WithoutNewClients {
     ToQuorumMovingThenOld() {
       super(1, 3, State.MOVING, State.OLD);
     }
@@ -271,8 +303,7 @@ class MovingContractIT {
 
   @Nested
   @Tag("slow")
-  @ExtendWith(WithoutOrder.class)
-  class ToQuorumNewThenMoving extends InMove {
+  class ToQuorumNewThenMoving extends WithNewClients {
     ToQuorumNewThenMoving() {
       super(1, 3, State.NEW, State.MOVING);
     }
@@ -280,7 +311,7 @@ class MovingContractIT {
 
   @Nested
   @Tag("slow")
-  class FromQuorumOldThenMoving extends InMove {
+  class FromQuorumOldThenMoving extends WithoutNewClients {
     FromQuorumOldThenMoving() {
       super(3, 1, State.OLD, State.MOVING);
     }

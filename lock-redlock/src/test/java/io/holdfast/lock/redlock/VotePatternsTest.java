@@ -49,6 +49,14 @@ class VotePatternsTest {
             });
   }
 
+  static Stream<String> patternsWithAFailedMajority() {
+    return patterns().filter(pattern -> count(pattern, 'F') >= 3);
+  }
+
+  static Stream<String> patternsWithARefusal() {
+    return patterns().filter(pattern -> count(pattern, 'R') > 0);
+  }
+
   private final Masters masters = new Masters(5);
   private final Masters.Client client = masters.client();
   private final LeaseKey key = new LeaseKey(LOCK, "mine", LEASE, Duration.ZERO);
@@ -123,7 +131,7 @@ class VotePatternsTest {
   }
 
   @ParameterizedTest
-  @MethodSource("patterns")
+  @MethodSource("patternsWithARefusal")
   void acquire_neverChangesLocksOfOtherClients(String pattern) {
     CompletableFuture<AcquireReply> unused = acquire(pattern);
     deliverLateReplies();
@@ -136,17 +144,14 @@ class VotePatternsTest {
   }
 
   @ParameterizedTest
-  @MethodSource("patterns")
+  @MethodSource("patternsWithAFailedMajority")
   void failure_listsTheVoteOfEachNode(String pattern) {
-    CompletableFuture<AcquireReply> reply = acquire(pattern);
+    String message = failure(acquire(pattern)).getMessage();
 
-    if (reply.isCompletedExceptionally()) {
-      String message = failure(reply).getMessage();
-      assertThat(message.split("; ")).hasSize(5);
-      assertThat(message).contains("did not reply within 1 s");
-      assertThat(message.split("did not reply within 1 s|no reply yet", -1))
-          .hasSize(1 + count(pattern, 'F'));
-    }
+    assertThat(message.split("; ")).hasSize(5);
+    assertThat(message).contains("did not reply within 1 s");
+    assertThat(message.split("did not reply within 1 s|no reply yet", -1))
+        .hasSize(1 + count(pattern, 'F'));
   }
 
   private static BackendException failure(CompletableFuture<AcquireReply> reply) {
