@@ -19,6 +19,7 @@ import io.micrometer.core.instrument.config.MeterFilter;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.util.List;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -105,6 +106,32 @@ class LeaderGaugeTest {
     client.close();
 
     assertThat(gauges()).isEmpty();
+  }
+
+  @Test
+  void gauge_thatTheLeadersThreadIsRemoving_isGoneWhenTheClientHasClosed() {
+    Thread closer = Thread.currentThread();
+    CompletableFuture<Void> removing = new CompletableFuture<>();
+    CompletableFuture<Void> removed = new CompletableFuture<>();
+    CompletableFuture<Boolean> wasRemovedAtClose = new CompletableFuture<>();
+    meters
+        .config()
+        .onMeterRemoved(
+            gauge -> {
+              removing.complete(null);
+              while (closer.getState() != Thread.State.TIMED_WAITING
+                  && !wasRemovedAtClose.isDone()) {
+                Thread.onSpinWait();
+              }
+              removed.complete(null);
+            });
+    elected(Method.LEAD).resign();
+    removing.join();
+
+    client.close();
+    wasRemovedAtClose.complete(removed.isDone());
+
+    assertThat(wasRemovedAtClose).isCompletedWithValue(true);
   }
 
   @Test

@@ -28,6 +28,9 @@ final class CandidateMonitor {
   private final String election;
   private final CompletableFuture<Void> closed = new CompletableFuture<>();
 
+  /** Completes when the gauge has dropped the candidate, on whichever thread closed it first. */
+  final CompletableFuture<Void> removed = new CompletableFuture<>();
+
   /** The term whose end has not been logged yet. */
   private final AtomicReference<@Nullable Lease> current = new AtomicReference<>();
 
@@ -43,12 +46,16 @@ final class CandidateMonitor {
     CandidateMonitor monitor = new CandidateMonitor(election);
     CompletionStage<Void> end = monitor.closed;
     try {
-      end.thenRun(engine.events.campaigning(election, monitor::isLeader));
+      end = end.thenRun(engine.events.campaigning(election, monitor::isLeader));
     } catch (RuntimeException e) { // Such as a meter filter that expects the tags of a lock.
       LOG.warn("Could not register the gauge of election '{}'", election, e);
     }
     leaders.monitors.add(monitor);
-    end.thenRun(() -> leaders.monitors.remove(monitor));
+    end.whenComplete(
+        (unused, failure) -> {
+          leaders.monitors.remove(monitor);
+          monitor.removed.complete(null);
+        });
     if (engine.closed) {
       monitor.close();
     }

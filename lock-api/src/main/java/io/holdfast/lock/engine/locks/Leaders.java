@@ -58,6 +58,17 @@ public final class Leaders {
     } catch (TimeoutException e) {
       all.forEach(Leadership::leaveTermToExpire);
     }
-    monitors.forEach(CandidateMonitor::close);
+    closeMonitors();
+  }
+
+  /** Waits, because the thread of a candidate may be removing its gauge just now. */
+  private void closeMonitors() {
+    List<CandidateMonitor> open = List.copyOf(monitors);
+    open.forEach(CandidateMonitor::close);
+    try {
+      BlockingWait.join(Stages.allOf(open.stream().map(each -> each.removed)), WAIT_AT_CLOSE);
+    } catch (TimeoutException e) {
+      // The registry is slow. That thread still removes the gauge.
+    }
   }
 }
