@@ -40,7 +40,8 @@ class FallbackLockConfiguration implements DisposableBean {
     }
     if (hasRedis) {
       LockRedisConnectionDetails details =
-          PropertiesConnectionDetails.redis(properties.redis(), bundles.getIfAvailable());
+          PropertiesConnectionDetails.redis(
+              PropertyGroup.CURRENT, properties.redis(), bundles.getIfAvailable());
       return clients.restartable(() -> clients.redis(details));
     }
     if (properties.embedded()) {

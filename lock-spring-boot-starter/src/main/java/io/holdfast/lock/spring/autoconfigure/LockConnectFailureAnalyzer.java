@@ -1,6 +1,8 @@
 package io.holdfast.lock.spring.autoconfigure;
 
+import io.holdfast.lock.internal.UnsafeServerException;
 import io.holdfast.lock.spi.BackendException;
+import io.holdfast.lock.spring.internal.lifecycle.PreviousSideException;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.diagnostics.AbstractFailureAnalyzer;
 import org.springframework.boot.diagnostics.FailureAnalysis;
@@ -15,17 +17,22 @@ final class LockConnectFailureAnalyzer extends AbstractFailureAnalyzer<BackendEx
     }
     String message =
         String.valueOf(cause.getMessage()).replace("Cannot connect the lock client: ", "");
-    if (message.startsWith("The previous side")) {
+    PropertyGroup group =
+        findCause(cause, PreviousSideException.class) == null
+            ? PropertyGroup.CURRENT
+            : PropertyGroup.PREVIOUS;
+    if (findCause(cause, UnsafeServerException.class) != null) {
+      return new FailureAnalysis(
+          message,
+          "Change these settings of Redis, or only log them: %s=warn."
+              .formatted(group.name("redis.hazards")),
+          cause);
+    }
+    if (group == PropertyGroup.PREVIOUS) {
       return new FailureAnalysis(
           message,
           "Start that Redis, or correct holdfast.lock.previous.*. Remove these properties only when"
               + " no instance uses the previous side alone.",
-          cause);
-    }
-    if (message.startsWith("Unsafe Redis configuration")) {
-      return new FailureAnalysis(
-          message,
-          "Change these settings of Redis, or only log them: holdfast.lock.redis.hazards=warn.",
           cause);
     }
     return new FailureAnalysis(

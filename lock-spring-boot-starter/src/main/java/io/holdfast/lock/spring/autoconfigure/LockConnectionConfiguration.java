@@ -21,7 +21,8 @@ class LockConnectionConfiguration {
   @ConditionalOnMissingBean(LockRedisConnectionDetails.class)
   LockRedisConnectionDetails holdfastLockRedisConnectionDetails(
       LockProperties properties, ObjectProvider<SslBundles> bundles) {
-    return PropertiesConnectionDetails.redis(properties.redis(), bundles.getIfAvailable());
+    return PropertiesConnectionDetails.redis(
+        PropertyGroup.CURRENT, properties.redis(), bundles.getIfAvailable());
   }
 
   @Bean

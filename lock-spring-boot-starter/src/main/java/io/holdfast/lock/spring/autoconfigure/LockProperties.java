@@ -219,7 +219,7 @@ public record LockProperties(
       }
       return options.build();
     } catch (IllegalArgumentException e) {
-      throw LockSetupException.invalidProperty(e);
+      throw LockSetupException.invalidProperty(PropertyGroup.CURRENT, e);
     }
   }
 

@@ -37,11 +37,12 @@ public final class LockSetupException extends RuntimeException {
   /**
    * Creates the exception for a value that a builder has rejected.
    *
+   * @param group the properties that the value is from
    * @param rejection its message names the option, its limits and the value
    */
-  static LockSetupException invalidProperty(RuntimeException rejection) {
+  static LockSetupException invalidProperty(PropertyGroup group, RuntimeException rejection) {
     return new LockSetupException(
-        "A property of holdfast.lock is invalid: %s.".formatted(rejection.getMessage()),
+        "A property of %s is invalid: %s.".formatted(group.prefix(), rejection.getMessage()),
         "Correct its value.",
         rejection);
   }

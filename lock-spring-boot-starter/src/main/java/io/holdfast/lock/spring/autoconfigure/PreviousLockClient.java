@@ -2,8 +2,11 @@ package io.holdfast.lock.spring.autoconfigure;
 
 import io.holdfast.lock.LockClient;
 import io.holdfast.lock.engine.moving.InvalidMoveException;
+import io.holdfast.lock.internal.PropertyPrefix;
+import io.holdfast.lock.spi.BackendException;
 import io.holdfast.lock.spring.autoconfigure.LockProperties.Previous;
 import io.holdfast.lock.spring.internal.lifecycle.ClientSource;
+import io.holdfast.lock.spring.internal.lifecycle.PreviousSideException;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.ssl.SslBundles;
@@ -20,23 +23,24 @@ record PreviousLockClient(
   @Override
   public LockClient get() {
     try {
-      return properties.hasQuorum()
-          ? factory.quorum(PropertiesConnectionDetails.quorum(properties.redlock(), bundles.get()))
-          : factory.redis(PropertiesConnectionDetails.redis(properties.redis(), bundles.get()));
+      return PropertyPrefix.callWith(Previous.PREFIX, this::connect);
     } catch (LockSetupException e) {
       throw new LockSetupException(
           "The previous side of the move (%s.*) is invalid. %s"
-              .formatted(Previous.PREFIX, renamed(e.problem())),
-          renamed(e.action()),
+              .formatted(Previous.PREFIX, e.problem()),
+          e.action(),
           e.getCause());
+    } catch (BackendException e) {
+      throw PreviousSideException.mark(e);
     }
   }
 
-  /** Returns a message about the current side with the names of the previous side. */
-  private static String renamed(String message) {
-    return message
-        .replaceAll("holdfast\\.lock\\.(?=redis|redlock)", Previous.PREFIX + ".")
-        .replaceAll(", or the \\w+ConnectionDetails bean", "");
+  private LockClient connect() {
+    return properties.hasQuorum()
+        ? factory.quorum(PropertiesConnectionDetails.quorum(properties.redlock(), bundles.get()))
+        : factory.redis(
+            PropertiesConnectionDetails.redis(
+                PropertyGroup.PREVIOUS, properties.redis(), bundles.get()));
   }
 
   /** Returns a source that reports an invalid move as such, and not as an invalid address. */

@@ -16,9 +16,9 @@ final class PropertiesConnectionDetails {
 
   private PropertiesConnectionDetails() {}
 
-  /** Creates the details from {@code holdfast.lock.redis}. */
+  /** Creates the details from the properties {@code redis.*} of a group. */
   static LockRedisConnectionDetails redis(
-      LockProperties.Redis redis, @Nullable SslBundles bundles) {
+      PropertyGroup group, LockProperties.Redis redis, @Nullable SslBundles bundles) {
     Supplier<@Nullable SslBundle> bundle = current(redis.ssl(), bundles);
     String uri = redis.uri();
     if (uri == null || uri.isBlank()) {
@@ -26,8 +26,9 @@ final class PropertiesConnectionDetails {
     }
     if (!redis.clusterNodes().isEmpty()) {
       throw new LockSetupException(
-          "Both holdfast.lock.redis.uri and holdfast.lock.redis.cluster-nodes are set.",
-          "Keep one of them. " + LockSetupException.howToUnset("holdfast.lock.redis.uri"));
+          "Both %s and %s are set."
+              .formatted(group.name("redis.uri"), group.name("redis.cluster-nodes")),
+          "Keep one of them. " + LockSetupException.howToUnset(group.name("redis.uri")));
     }
     return new Redis(List.of(uri), false, bundle);
   }

@@ -1,5 +1,6 @@
 package io.holdfast.lock.redis.internal.connection;
 
+import io.holdfast.lock.internal.PropertyPrefix;
 import io.lettuce.core.RedisURI;
 import java.util.List;
 import java.util.Locale;
@@ -29,7 +30,7 @@ public final class RedisAddress {
           + " rediss://:password@host:port";
   private static final String SEVERAL_SERVERS =
       "it lists several servers; pass them one by one to RedLocks for a quorum or to cluster() for"
-          + " a cluster, or set holdfast.lock.redlock.nodes or holdfast.lock.redis.cluster-nodes";
+          + " a cluster, or set %1$s.redlock.nodes or %1$s.redis.cluster-nodes";
 
   /** The format of StackExchange.Redis, which the Azure portal shows. */
   private static final Pattern CONNECTION_STRING = Pattern.compile("(?is).*,\\s*\\w+\\s*=.*");
@@ -71,6 +72,11 @@ public final class RedisAddress {
    * @throws IllegalArgumentException if the text is no such URI; the message says why
    */
   public static RedisURI parse(String text) {
+    return parse(text, PropertyPrefix.DEFAULT);
+  }
+
+  /** Parses a URI in the same way, and names the properties under this prefix in its advice. */
+  public static RedisURI parse(String text, String propertyPrefix) {
     String uri = text.strip();
     if (QUOTED.matcher(uri).lookingAt()) {
       throw refused("quotes or brackets are part of the value; remove them");
@@ -91,7 +97,7 @@ public final class RedisAddress {
       return sentinels(scheme, rest);
     }
     if (SERVER_SCHEMES.contains(scheme)) {
-      return server(scheme, rest);
+      return server(scheme, rest, propertyPrefix);
     }
     throw refused("its scheme is another one");
   }
@@ -132,9 +138,9 @@ public final class RedisAddress {
     return create(scheme, rest);
   }
 
-  private static RedisURI server(String scheme, String rest) {
+  private static RedisURI server(String scheme, String rest, String propertyPrefix) {
     if (URI_LIST.matcher(rest).lookingAt()) {
-      throw refused(SEVERAL_SERVERS);
+      throw refused(SEVERAL_SERVERS.formatted(propertyPrefix));
     }
     requireWholePassword(rest);
     int end = endOfAuthority(rest);
@@ -142,7 +148,9 @@ public final class RedisAddress {
     String address = rest.substring(hostStart, end);
     if (address.contains(",")) {
       throw refused(
-          CONNECTION_STRING.matcher(address).matches() ? FORM_OF_OTHER_CLIENTS : SEVERAL_SERVERS);
+          CONNECTION_STRING.matcher(address).matches()
+              ? FORM_OF_OTHER_CLIENTS
+              : SEVERAL_SERVERS.formatted(propertyPrefix));
     }
     int colon = address.indexOf(':', address.indexOf(']') + 1);
     String host = colon < 0 ? address : address.substring(0, colon);

@@ -63,6 +63,13 @@ final class Sentinel implements Reconnector.Owner<Sentinel.Events> {
    */
   private static final String EVENTS = "+*";
 
+  /**
+   * What all Sentinels of a group have in common.
+   *
+   * @param propertyPrefix the prefix of the Spring Boot properties that messages name
+   */
+  record Settings(String masterName, String propertyPrefix) {}
+
   /** Another Sentinel of the same master. */
   record Peer(String host, int port, String id) {}
 
@@ -77,6 +84,7 @@ final class Sentinel implements Reconnector.Owner<Sentinel.Events> {
   private final RedisURI uri;
   private final @Nullable String expectedId;
   private final String masterName;
+  private final String propertyPrefix;
   private final Runnable onEvent;
   private final NettyTimeSource time;
   private final AtomicBoolean refused = new AtomicBoolean();
@@ -103,12 +111,13 @@ final class Sentinel implements Reconnector.Owner<Sentinel.Events> {
       RedisClient client,
       RedisURI uri,
       @Nullable String expectedId,
-      String masterName,
+      Settings settings,
       Runnable onEvent) {
     this.client = client;
     this.uri = uri;
     this.expectedId = expectedId;
-    this.masterName = masterName;
+    this.masterName = settings.masterName();
+    this.propertyPrefix = settings.propertyPrefix();
     this.onEvent = onEvent;
     this.time = new NettyTimeSource(client.getResources().timer());
     this.events = new Reconnector<>(this, time, MAX_BACKOFF, ATTEMPT_INTERVAL);
@@ -144,13 +153,13 @@ final class Sentinel implements Reconnector.Owner<Sentinel.Events> {
       String code = String.valueOf(refusal.getMessage()).split(" ", 2)[0];
       if (code.equals("NOAUTH") || code.equals("WRONGPASS")) {
         return BackendException.permanentFailure(
-            ("The Sentinel at %s:%s said %s: Sentinels have their own user name and password. Set"
-                    + " them with sentinelCredentials(...); in Spring Boot with"
-                    + " holdfast.lock.redis.sentinel.username and"
-                    + " holdfast.lock.redis.sentinel.password, or"
+            ("The Sentinel at %1$s:%2$s said %3$s: Sentinels have their own user name and password."
+                    + " Set them with sentinelCredentials(...); in Spring Boot with"
+                    + " %4$s.redis.sentinel.username and"
+                    + " %4$s.redis.sentinel.password, or"
                     + " spring.data.redis.sentinel.* if locks have no URI;"
                     + " for the command with --sentinel-user and HOLDFAST_SENTINEL_PASSWORD")
-                .formatted(uri.getHost(), uri.getPort(), code),
+                .formatted(uri.getHost(), uri.getPort(), code, propertyPrefix),
             refusal);
       }
     }

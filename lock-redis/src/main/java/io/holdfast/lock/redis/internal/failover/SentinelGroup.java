@@ -36,6 +36,7 @@ final class SentinelGroup implements SentinelRoute.Sentinels {
 
   private final RedisClient client;
   private final RedisURI uri;
+  private final Sentinel.Settings settings;
   private final List<Sentinel> configured;
   private volatile Runnable onEvent = () -> {};
 
@@ -63,14 +64,13 @@ final class SentinelGroup implements SentinelRoute.Sentinels {
   private boolean closed;
 
   /** Creates a group that has not connected yet. */
-  SentinelGroup(RedisClient client, RedisURI uri) {
+  SentinelGroup(RedisClient client, RedisURI uri, String propertyPrefix) {
     this.client = client;
     this.uri = uri;
+    this.settings = new Sentinel.Settings(uri.getSentinelMasterId(), propertyPrefix);
     this.configured =
         uri.getSentinels().stream()
-            .map(
-                one ->
-                    new Sentinel(client, one, null, uri.getSentinelMasterId(), () -> onEvent.run()))
+            .map(one -> new Sentinel(client, one, null, settings, () -> onEvent.run()))
             .toList();
   }
 
@@ -160,7 +160,7 @@ final class SentinelGroup implements SentinelRoute.Sentinels {
   private Sentinel sentinelAt(Sentinel.Peer peer) {
     RedisURI like = uri.getSentinels().get(0);
     RedisURI there = RedisURI.builder(like).withHost(peer.host()).withPort(peer.port()).build();
-    return new Sentinel(client, there, peer.id(), uri.getSentinelMasterId(), onEvent);
+    return new Sentinel(client, there, peer.id(), settings, onEvent);
   }
 
   @GuardedBy("this")

@@ -123,13 +123,15 @@ public final class SentinelRoute implements Route {
    *
    * @param uri names the Sentinels and has the settings for the connection to the master
    * @param description the address for messages
+   * @param propertyPrefix the prefix of the Spring Boot properties that messages name
    */
-  public static SentinelRoute start(RedisClient client, RedisURI uri, String description) {
+  public static SentinelRoute start(
+      RedisClient client, RedisURI uri, String description, String propertyPrefix) {
     return new SentinelRoute(
         uri,
         description,
         master -> Destination.at(client, master),
-        new SentinelGroup(client, uri),
+        new SentinelGroup(client, uri, propertyPrefix),
         new NettyTimeSource(client.getResources().timer()));
   }
 

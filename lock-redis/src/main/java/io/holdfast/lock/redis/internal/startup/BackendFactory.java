@@ -30,7 +30,8 @@ public record BackendFactory(
     Duration requestTimeout,
     Duration connectTimeout,
     HazardRules hazards,
-    ReplicaAcknowledger.@Nullable Policy replicas) {
+    ReplicaAcknowledger.@Nullable Policy replicas,
+    String propertyPrefix) {
 
   private static final Logger LOG = LoggerFactory.getLogger(BackendFactory.class);
 
@@ -105,7 +106,8 @@ public record BackendFactory(
             identity.newInbox(runtime.random()),
             channels.operatorChannel(),
             channels.ownerChannel(identity.owner())),
-        new ConnectionOptions(requestTimeout, connectTimeout, tls));
+        new ConnectionOptions(requestTimeout, connectTimeout, tls)
+            .withPropertyPrefix(propertyPrefix));
   }
 
   /** Creates the backend, subscribes, and checks the server's settings. */

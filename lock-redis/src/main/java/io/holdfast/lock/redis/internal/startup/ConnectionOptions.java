@@ -1,5 +1,6 @@
 package io.holdfast.lock.redis.internal.startup;
 
+import io.holdfast.lock.internal.PropertyPrefix;
 import io.holdfast.lock.redis.internal.failover.TopologyRefresher;
 import io.lettuce.core.ClientOptions;
 import io.lettuce.core.RedisURI;
@@ -25,10 +26,14 @@ import java.util.function.Supplier;
  * @param connectTimeout the timeout for opening a connection
  * @param base returns the current options that do not depend on locks, such as those of TLS and
  *     sockets
+ * @param propertyPrefix the prefix of the Spring Boot properties that messages name
  */
 @SuppressWarnings("deprecation") // Lettuce 6 has only RedisCredentialsProvider.
 record ConnectionOptions(
-    Duration requestTimeout, Duration connectTimeout, Supplier<ClientOptions> base) {
+    Duration requestTimeout,
+    Duration connectTimeout,
+    Supplier<ClientOptions> base,
+    String propertyPrefix) {
 
   /**
    * Up to 200,000 Lettuce allocates two arrays of that size for each connection; beyond that, its
@@ -57,12 +62,17 @@ record ConnectionOptions(
             ClientOptions.builder()
                 .sslOptions(tls)
                 .socketOptions(socketOptions(connectTimeout))
-                .build());
+                .build(),
+        PropertyPrefix.DEFAULT);
+  }
+
+  ConnectionOptions withPropertyPrefix(String prefix) {
+    return new ConnectionOptions(requestTimeout, connectTimeout, base, prefix);
   }
 
   /** Returns a copy that is based on the options of the application's client. */
   ConnectionOptions basedOn(Supplier<ClientOptions> application) {
-    return new ConnectionOptions(requestTimeout, connectTimeout, application);
+    return new ConnectionOptions(requestTimeout, connectTimeout, application, propertyPrefix);
   }
 
   /** Returns the options for single servers. {@code Reconnector} replaces their connections. */

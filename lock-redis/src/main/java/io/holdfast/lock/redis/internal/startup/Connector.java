@@ -78,12 +78,14 @@ final class Connector {
   private final Inbox.Channels channels;
   private final Duration requestTimeout;
   private final Duration connectTimeout;
+  private final String propertyPrefix;
   private final ClientProvider clients;
 
   Connector(Inbox.Channels channels, ConnectionOptions options, ClientProvider clients) {
     this.channels = channels;
     this.requestTimeout = options.requestTimeout();
     this.connectTimeout = options.connectTimeout();
+    this.propertyPrefix = options.propertyPrefix();
     this.clients = clients;
   }
 
@@ -149,7 +151,7 @@ final class Connector {
     Route route =
         uri.getSentinels().isEmpty()
             ? clients.routeTo(client, uri)
-            : SentinelRoute.start(client, uri, description);
+            : SentinelRoute.start(client, uri, description, propertyPrefix);
     Runnable end =
         () -> {
           route.close();

@@ -1,5 +1,6 @@
 package io.holdfast.lock.redis.internal.startup;
 
+import io.holdfast.lock.internal.UnsafeServerException;
 import io.holdfast.lock.redis.Hazard;
 import io.holdfast.lock.redis.HazardPolicy;
 import io.holdfast.lock.redis.internal.connection.ServerInfo;
@@ -126,10 +127,10 @@ final class DeploymentCheck {
       return;
     }
     if (policy == HazardPolicy.FAIL) {
-      throw BackendException.permanentFailure(
+      String message =
           "Unsafe Redis configuration at %s: %s"
-              .formatted(where, String.join(" ", hazards.stream().map(Hazard::toString).toList())),
-          null);
+              .formatted(where, String.join(" ", hazards.stream().map(Hazard::toString).toList()));
+      throw BackendException.permanentFailure(message, new UnsafeServerException(message));
     }
     hazards.forEach(hazard -> LOG.warn("Unsafe Redis configuration at {}: {}", where, hazard));
   }

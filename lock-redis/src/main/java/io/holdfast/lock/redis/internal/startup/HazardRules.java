@@ -14,20 +14,24 @@ import java.util.Locale;
  *
  * @param policy what to do about those that are not accepted
  * @param accepted the subjects of those that are not reported
+ * @param propertyPrefix the prefix of the property that accepts a hazard in Spring Boot
  */
-public record HazardRules(HazardPolicy policy, List<String> accepted) {
-
-  public static final HazardRules DEFAULT = new HazardRules(HazardPolicy.WARN, List.of());
+public record HazardRules(HazardPolicy policy, List<String> accepted, String propertyPrefix) {
 
   private static final List<String> SUBJECTS =
       List.of("eviction", "persistence", "replication", "cluster", "tls", "rights", "service");
 
+  public static HazardRules defaults(String propertyPrefix) {
+    return new HazardRules(HazardPolicy.WARN, List.of(), propertyPrefix);
+  }
+
   public HazardRules with(HazardPolicy other) {
-    return new HazardRules(other, accepted);
+    return new HazardRules(other, accepted, propertyPrefix);
   }
 
   public HazardRules accepting(String... subjects) {
-    return new HazardRules(policy, Arrays.stream(subjects).map(HazardRules::subject).toList());
+    return new HazardRules(
+        policy, Arrays.stream(subjects).map(HazardRules::subject).toList(), propertyPrefix);
   }
 
   private static String subject(String typed) {
@@ -63,15 +67,15 @@ public record HazardRules(HazardPolicy policy, List<String> accepted) {
         where,
         found.stream()
             .filter(hazard -> !accepted.contains(hazard.subject()))
-            .map(HazardRules::withHowToAccept)
+            .map(this::withHowToAccept)
             .toList());
   }
 
-  private static Hazard withHowToAccept(Hazard hazard) {
+  private Hazard withHowToAccept(Hazard hazard) {
     return new Hazard(
         hazard.subject(),
         hazard.danger(),
-        "%s To accept the risk, add %s to acceptedHazards (holdfast.lock.redis.accepted-hazards)."
-            .formatted(hazard.remedy(), hazard.subject()));
+        "%s To accept the risk, add %s to acceptedHazards (%s.redis.accepted-hazards)."
+            .formatted(hazard.remedy(), hazard.subject(), propertyPrefix));
   }
 }

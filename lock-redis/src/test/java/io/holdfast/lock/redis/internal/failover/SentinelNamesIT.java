@@ -6,6 +6,7 @@ import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.lock.LockClient;
+import io.holdfast.lock.internal.PropertyPrefix;
 import io.holdfast.lock.redis.RedisLocks;
 import io.holdfast.lock.redis.internal.address.HostNames;
 import io.holdfast.lock.redis.internal.address.PinningClient;
@@ -36,6 +37,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Timeout(value = 5, unit = MINUTES)
 @Tag("ci")
 class SentinelNamesIT extends MovingMasterFixture {
+
+  private static final Sentinel.Settings MAIN =
+      new Sentinel.Settings("main", PropertyPrefix.DEFAULT);
 
   private RealRedis sentinel() {
     return closed(RealRedis.startSentinel(servers.master().port()));
@@ -68,7 +72,7 @@ class SentinelNamesIT extends MovingMasterFixture {
     RedisURI uri = RedisURI.create("redis://" + MovingHost.NAME);
     RedisClient client = closed(new PinningClient(host.resources(), uri, new HostNames()));
     Semaphore subscribed = new Semaphore(0);
-    Sentinel named = new Sentinel(client, uri, null, "main", subscribed::release);
+    Sentinel named = new Sentinel(client, uri, null, MAIN, subscribed::release);
     closed(named::close);
     named.start();
     subscribed.acquireUninterruptibly();
@@ -112,7 +116,7 @@ class SentinelNamesIT extends MovingMasterFixture {
     MovingHost host = closed(new MovingHost(link.port()));
     RedisURI uri = RedisURI.create("redis://" + MovingHost.NAME);
     RedisClient client = closed(new PinningClient(host.resources(), uri, new HostNames()));
-    Sentinel named = new Sentinel(client, uri, null, "main", () -> {});
+    Sentinel named = new Sentinel(client, uri, null, MAIN, () -> {});
     inTime()
         .ignoreExceptions()
         .until(() -> named.query(/* isFirst= */ false).toCompletableFuture().join() != null);

@@ -2,6 +2,7 @@ package io.holdfast.lock.redis.internal.failover;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.holdfast.lock.internal.PropertyPrefix;
 import io.holdfast.lock.redis.internal.connection.FlatOutput;
 import io.holdfast.lock.redis.internal.failover.SentinelRoute.MasterAddress;
 import io.lettuce.core.ConnectionFuture;
@@ -44,7 +45,7 @@ class SentinelRepliesIT {
   private static final String NEW_STATE = "ip new port 6379 runid b config-epoch 6";
 
   private final ScriptedClient client = new ScriptedClient();
-  private final SentinelGroup group = new SentinelGroup(client, URI);
+  private final SentinelGroup group = new SentinelGroup(client, URI, PropertyPrefix.DEFAULT);
 
   /** Opens no socket. All its connections have the same replies. */
   private static final class ScriptedClient extends RedisClient {

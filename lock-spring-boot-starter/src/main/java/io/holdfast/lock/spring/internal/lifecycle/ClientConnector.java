@@ -108,8 +108,10 @@ final class ClientConnector {
 
   /** A failed connect is always reported as permanent, so its cause decides. */
   private static boolean isTransient(BackendException failure) {
+    Throwable cause = failure.getCause();
+    Throwable reason = cause instanceof PreviousSideException ? cause.getCause() : cause;
     return failure.isRetryable()
-        || (failure.getCause() instanceof BackendException cause && isTransient(cause));
+        || (reason instanceof BackendException inner && isTransient(inner));
   }
 
   /** Waits until the next attempt is due. Returns true if there will be none. */

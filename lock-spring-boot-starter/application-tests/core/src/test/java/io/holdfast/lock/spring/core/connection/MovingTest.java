@@ -8,15 +8,23 @@ import io.holdfast.lock.LockClient;
 import io.holdfast.lock.LockList;
 import io.holdfast.lock.spring.core.LockFixture;
 import io.holdfast.server.embedded.InMemoryRedis;
+import io.holdfast.server.embedded.InMemorySentinel;
+import io.holdfast.server.testing.RespClient;
 import io.lettuce.core.RedisCredentialsProvider;
 import io.lettuce.core.StaticCredentialsProvider;
+import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.boot.test.context.assertj.AssertableApplicationContext;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.test.system.CapturedOutput;
@@ -214,6 +222,52 @@ class MovingTest extends LockFixture {
     assertThat(output).doesNotContain("secret");
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "redis.uri=redis://a;redis://b, previous.redis.cluster-nodes",
+    "redlock.nodes=redis://a;redis://b, previous.redis.cluster-nodes",
+    "redlock.nodes=redis://a, previous.redlock.nodes. A valid list"
+  })
+  void invalidPreviousAddress_namesOnlyPreviousProperties(String property, String advice) {
+    toNewServer(OLD_PREFIX, PREVIOUS + property)
+        .run(context -> assertOnlyPreviousPropertiesAreNamed(context, advice));
+  }
+
+  @Test
+  void leaseTimeThatThePreviousQuorumRefuses_namesThePreviousLimits() {
+    toNewServer(OLD_PREFIX, PREVIOUS + "redlock.nodes=" + nodes())
+        .withPropertyValues(PREVIOUS + "redlock.longest-lease-time=1s")
+        .run(
+            context ->
+                assertOnlyPreviousPropertiesAreNamed(context, "previous.redlock that limits"));
+  }
+
+  @Test
+  void previousSentinelThatRejectsTheLogin_namesThePreviousPassword() {
+    try (InMemorySentinel guarded =
+            InMemorySentinel.builder().monitor("main", redis().port(), 1).start();
+        RespClient admin = RespClient.connect(guarded.port())) {
+      admin.command("ACL", "SETUSER", "default", ">s3cret");
+      String uri = "redis-sentinel://127.0.0.1:%s#main".formatted(guarded.port());
+      ApplicationContextRunner moving = toNewServer(OLD_PREFIX, PREVIOUS + "redis.uri=" + uri);
+      String password = PREVIOUS + "redis.sentinel.password";
+
+      moving
+          .withPropertyValues(
+              PREVIOUS + "redis.connect-timeout=5s", "holdfast.lock.redis.connect-timeout=5s")
+          .run(context -> assertOnlyPreviousPropertiesAreNamed(context, password));
+      moving.withPropertyValues(password + "=s3cret").run(MovingTest::assertHeldOnBothSides);
+    }
+  }
+
+  private static void assertOnlyPreviousPropertiesAreNamed(
+      AssertableApplicationContext context, String advice) {
+    assertThat(context).hasFailed();
+    assertThat(context.getStartupFailure().getCause().getMessage())
+        .contains(advice)
+        .doesNotContain("holdfast.lock.red", "ConnectionDetails");
+  }
+
   @Test
   void wrongPreviousPassword_namesThatSideWithoutThePassword(CapturedOutput output) {
     toNewServer(OLD_PREFIX, oldUri().replace("://", "://nobody:secret@"))
@@ -226,7 +280,53 @@ class MovingTest extends LockFixture {
     assertThat(output).doesNotContain("secret");
   }
 
+  @Test
+  void previousRedis_thatStartsLate_isAwaited(CapturedOutput output) {
+    InMemoryRedis stopped = InMemoryRedis.start();
+    stopped.close();
+    CompletableFuture<InMemoryRedis> started =
+        CompletableFuture.supplyAsync(
+            () -> {
+              await()
+                  .atMost(Duration.ofMinutes(1))
+                  .until(() -> output.toString().contains("retrying: The previous side"));
+              return InMemoryRedis.builder().port(stopped.port()).start();
+            });
+
+    toNewServer(OLD_PREFIX, PREVIOUS + "redis.uri=" + stopped.uri())
+        .run(context -> assertThat(context).hasNotFailed());
+
+    started.join().close();
+  }
+
   // ---- warnings
+
+  @Test
+  void hazardOfThePreviousRedis_isSilencedByThePropertyThatItNames(CapturedOutput output) {
+    String old = servers.get(1).uri();
+    ApplicationContextRunner moving = toNewServer(OLD_PREFIX, PREVIOUS + "redis.uri=" + old);
+    String warning = "Unsafe Redis configuration at " + old + ": persistence";
+    moving.run(context -> {});
+    Matcher advice =
+        Pattern.compile(Pattern.quote(warning) + ".* acceptedHazards \\((.+)\\)")
+            .matcher(output.toString());
+    assertThat(advice.find()).isTrue();
+
+    moving.withPropertyValues(advice.group(1) + "=persistence").run(context -> {});
+
+    assertThat(output).containsOnlyOnce(warning);
+  }
+
+  @Test
+  void hazardOfTheCurrentRedis_namesTheCurrentProperty(CapturedOutput output) {
+    toNewServer(OLD_PREFIX, oldUri(), PREVIOUS + "redis.hazards=off").run(context -> {});
+
+    assertThat(output.toString().lines())
+        .filteredOn(line -> line.contains("configuration at " + servers.get(0).uri()))
+        .singleElement()
+        .asString()
+        .endsWith("(holdfast.lock.redis.accepted-hazards).");
+  }
 
   @Test
   void previousSettingsWithoutAMove_areNamed(CapturedOutput output) {

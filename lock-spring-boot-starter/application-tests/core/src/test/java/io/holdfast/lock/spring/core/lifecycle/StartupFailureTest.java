@@ -152,6 +152,32 @@ class StartupFailureTest extends LockFixture {
             "Action:\n\nChange these settings of Redis, or only log them");
   }
 
+  private static String failToMove(String previousUri, String property) {
+    return failToStart(
+        Application.class,
+        "holdfast.lock.redis.uri=" + redis().uri(),
+        "holdfast.lock.previous.key-prefix=old",
+        "holdfast.lock.previous.redis.uri=" + previousUri,
+        "holdfast.lock.previous.redis.request-timeout=30s",
+        property);
+  }
+
+  @Test
+  void unsafePreviousRedis() {
+    assertThat(failToMove(redis().uri(), "holdfast.lock.previous.redis.hazards=fail"))
+        .contains(
+            "Description:\n\nThe previous side of the move",
+            "or only log them: holdfast.lock.previous.redis.hazards=warn.");
+  }
+
+  @Test
+  void previousRedisThatRejectsTheLogin() {
+    String uri = redis().uri().replace("://", "://nobody:secret@");
+
+    assertThat(failToMove(uri, "holdfast.lock.previous.redis.connect-timeout=2m"))
+        .contains("Action:\n\nStart that Redis, or correct holdfast.lock.previous.*");
+  }
+
   /** Spring Boot's connection details then name a server that was not configured. */
   @Test
   void redisThroughAJedisFactoryWithItsOwnAddress() {
