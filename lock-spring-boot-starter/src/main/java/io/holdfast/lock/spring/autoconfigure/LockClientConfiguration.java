@@ -120,14 +120,21 @@ class LockClientConfiguration {
             Binder.get(environment).bind("holdfast.lock.key-prefix", String.class).isBound(),
             instrumentation.getIfAvailable(() -> LockClientBuilderCustomizer.NONE),
             credentials.getIfAvailable(() -> adaptCredentials(beans, CREDENTIALS)));
-    Previous previous = beans.getBean(Previous.class);
-    if (previous.isMoving()) {
-      factory.moveFrom(
-          previous,
-          previousCredentials(beans),
-          beans.getBeanProvider(SslBundles.class)::getIfAvailable);
-    }
+    factory.moveFrom(() -> previousSide(factory, environment, beans));
     return factory;
+  }
+
+  private static @Nullable PreviousLockClient previousSide(
+      LockClientFactory current, Environment environment, BeanFactory beans) {
+    Previous previous = beans.getBean(Previous.class);
+    if (!previous.isMoving()) {
+      PropertyCheck.rejectMisspeltMove(environment);
+      return null;
+    }
+    return new PreviousLockClient(
+        current.forPreviousSide(previous, previousCredentials(beans)),
+        previous,
+        beans.getBeanProvider(SslBundles.class)::getIfAvailable);
   }
 
   private static @Nullable RedisCredentialsProvider previousCredentials(BeanFactory beans) {

@@ -7,6 +7,7 @@ import io.holdfast.lock.Lease;
 import io.holdfast.lock.LockClient;
 import io.holdfast.lock.LockList;
 import io.holdfast.lock.spring.core.LockFixture;
+import io.holdfast.lock.spring.test.AutoConfigureNoOpLocks;
 import io.holdfast.server.embedded.InMemoryRedis;
 import io.holdfast.server.embedded.InMemorySentinel;
 import io.holdfast.server.testing.RespClient;
@@ -14,6 +15,8 @@ import io.lettuce.core.RedisCredentialsProvider;
 import io.lettuce.core.StaticCredentialsProvider;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -25,10 +28,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.test.context.assertj.AssertableApplicationContext;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.core.env.SystemEnvironmentPropertySource;
 
 /** The properties of a move. The fixture's server is the previous side. */
 @Tag("ci")
@@ -181,7 +186,114 @@ class MovingTest extends LockFixture {
             });
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"key-prefix=shop", "redis.uri=redis://old", "redis.url=redis://old"})
+  void embeddedServer_ignoresAnIncompletePreviousSide(String property) {
+    from(PREVIOUS + property, "holdfast.lock.embedded=true").run(MovingTest::assertDoesNotMove);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"key-prefix=shop", "redis.url=redis://old"})
+  void noOpLocks_ignoreAnIncompletePreviousSide(String property) {
+    new ApplicationContextRunner()
+        .withUserConfiguration(NoOpLocks.class)
+        .withPropertyValues(PREVIOUS + property)
+        .run(MovingTest::assertDoesNotMove);
+  }
+
+  @AutoConfigureNoOpLocks
+  static class NoOpLocks {}
+
+  private static void assertDoesNotMove(AssertableApplicationContext context)
+      throws InterruptedException {
+    try (Lease lease = context.getBean(LockClient.class).lock("order").acquire()) {
+      assertThat(isFree(lease.lockName())).isTrue();
+    }
+  }
+
+  // ---- the end of a move
+
+  /** Adds environment variables, which override all other properties. */
+  private static ApplicationContextRunner withVariables(
+      ApplicationContextRunner application, Map<String, Object> variables) {
+    var source = new SystemEnvironmentPropertySource("test-systemEnvironment", variables);
+    return application.withInitializer(
+        context -> context.getEnvironment().getPropertySources().addFirst(source));
+  }
+
+  @Test
+  void emptyVariables_endTheMove_alsoBesideAMisspeltTimeout() {
+    withVariables(
+            toNewServer(OLD_PREFIX, oldUri(), PREVIOUS + "redis.timeout=1s"),
+            Map.of("HOLDFAST_LOCK_PREVIOUS_KEYPREFIX", "", "HOLDFAST_LOCK_PREVIOUS_REDIS_URI", ""))
+        .run(MovingTest::assertDoesNotMove);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"=", ".redis.url=", ".redis.url=${OLD_REDIS:}", "ly=redis://old"})
+  void unknownProperty_thatIsEmptyOrNotOfAMove_isAccepted(String rest) {
+    toNewServer("holdfast.lock.previous" + rest).run(MovingTest::assertDoesNotMove);
+  }
+
+  @Test
+  void misspeltAddress_thatAVariableEmpties_isAccepted() {
+    withVariables(
+            toNewServer(PREVIOUS + "redis.url=redis://old"),
+            Map.of("HOLDFAST_LOCK_PREVIOUS_REDIS_URL", ""))
+        .run(MovingTest::assertDoesNotMove);
+  }
+
+  @Test
+  void variablesOfAKubernetesService_areAccepted() {
+    withVariables(
+            toNewServer(),
+            Map.of(
+                "HOLDFAST_LOCK_PREVIOUS_SERVICE_HOST", "old",
+                "HOLDFAST_LOCK_PREVIOUS_PORT", "tcp://old:6379"))
+        .run(MovingTest::assertDoesNotMove);
+  }
+
   // ---- refusals
+
+  @ParameterizedTest
+  @CsvSource({
+    "previous.redis.url, redis://:secret@old",
+    "previous.redis.host, old",
+    "previous.uri, redis://:secret@old",
+    "previous, redis://:secret@old",
+    "previous.prefix, shop"
+  })
+  void misspeltMove_isRefusedWithoutItsValue(String name, String value, CapturedOutput output) {
+    toNewServer("holdfast.lock.%s=%s".formatted(name, value))
+        .run(context -> assertRefusedFor(context, name));
+
+    assertThat(output).doesNotContain("secret");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"previous.redis.url", "previous.redis.host", "previous.uri", "previous"})
+  void misspeltVariable_isRefused_alsoAfterAnEarlierMove(String name) {
+    String variable = "HOLDFAST_LOCK_" + name.replace('.', '_').toUpperCase(Locale.ROOT);
+
+    withVariables(toNewServer(PREVIOUS + "key-prefix="), Map.of(variable, "redis://old"))
+        .run(context -> assertRefusedFor(context, name));
+  }
+
+  @Test
+  void misspeltMove_toAQuorum_isRefused() {
+    from(PREVIOUS + "uri=redis://old", "holdfast.lock.redlock.nodes=" + nodes())
+        .run(context -> assertRefusedFor(context, "previous.uri"));
+  }
+
+  @Test
+  void previousMastersAsAMap_areRefused() {
+    toNewServer(PREVIOUS + "redlock.nodes.a=redis://old")
+        .run(context -> assertRefusedFor(context, "previous.redlock.nodes.<name>"));
+  }
+
+  private static void assertRefusedFor(AssertableApplicationContext context, String name) {
+    assertRejected(context, "no property holdfast.lock." + name + ",", PREVIOUS + "redis.uri");
+  }
 
   @Test
   void missingPrefix_isRefused() {

@@ -23,7 +23,11 @@ import org.springframework.context.annotation.Configuration;
 /** A test of an application without a Redis. */
 @SpringBootTest(
     classes = InMemoryLocksTest.Application.class,
-    properties = {"spring.main.banner-mode=off", "holdfast.lock.redis.request-timeout=10s"})
+    properties = {
+      "spring.main.banner-mode=off",
+      "holdfast.lock.redis.request-timeout=10s",
+      "holdfast.lock.previous.key-prefix=shop" // Only production has the old address.
+    })
 @AutoConfigureInMemoryLocks
 class InMemoryLocksTest {
 
