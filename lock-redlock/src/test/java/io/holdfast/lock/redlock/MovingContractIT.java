@@ -301,8 +301,9 @@ class MovingContractIT {
     }
   }
 
+  /** Runs for every change, because it has both a new client and a quorum. */
   @Nested
-  @Tag("slow")
+  @Tag("ci")
   class ToQuorumNewThenMoving extends WithNewClients {
     ToQuorumNewThenMoving() {
       super(1, 3, State.NEW, State.MOVING);
