@@ -5,16 +5,20 @@ import io.holdfast.lock.Lease;
 import io.holdfast.lock.LeaseLostException;
 import io.holdfast.lock.LockUnavailableException;
 import io.holdfast.lock.engine.runtime.Engine;
+import io.holdfast.lock.engine.runtime.RateLimit;
+import io.holdfast.lock.spi.TimeSource;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Shows operators whether one candidate leads: logs the beginning and the end of each term, and
- * supplies the gauge of the election. Thread-safe.
+ * Shows operators whether one candidate leads: logs the beginning and the end of each term and the
+ * candidate's failures, and supplies the gauge of the election. Thread-safe.
  */
 final class CandidateMonitor {
 
@@ -26,6 +30,7 @@ final class CandidateMonitor {
   private static final Logger LOG = LoggerFactory.getLogger(LeaderElection.class.getName());
 
   private final String election;
+  private final TimeSource time;
   private final CompletableFuture<Void> closed = new CompletableFuture<>();
 
   /** Completes when the gauge has dropped the candidate, on whichever thread closed it first. */
@@ -37,13 +42,17 @@ final class CandidateMonitor {
   /** Whether an acquisition has failed since the last term began. */
   private volatile boolean hasFailed;
 
-  private CandidateMonitor(String election) {
+  /** By the class of the exception, so that a frequent failure does not hide a new one. */
+  private final Map<Class<?>, RateLimit> stackTraces = new ConcurrentHashMap<>();
+
+  private CandidateMonitor(String election, TimeSource time) {
     this.election = election;
+    this.time = time;
   }
 
   /** Registers a new candidate, until this monitor or the client is closed. */
   static CandidateMonitor start(Engine engine, Leaders leaders, String election) {
-    CandidateMonitor monitor = new CandidateMonitor(election);
+    CandidateMonitor monitor = new CandidateMonitor(election, engine.timers);
     CompletionStage<Void> end = monitor.closed;
     try {
       end = end.thenRun(engine.events.campaigning(election, monitor::isLeader));
@@ -109,12 +118,33 @@ final class CandidateMonitor {
   /** Logs a failed acquisition. Only the first one of an outage has a stack trace. */
   void onFailure(Logger log, Throwable failure) {
     String message = "Could not campaign in election '{}'; retrying in 1 second";
-    if (hasFailed && failure instanceof LockUnavailableException) {
-      log.warn(message + ". {}", election, failure.getMessage());
-    } else {
+    boolean isOutage = failure instanceof LockUnavailableException;
+    if (isOutage ? !hasFailed : isStackTraceDue(failure)) {
       log.warn(message, election, failure);
+    } else {
+      log.warn(message + ". {}", election, isOutage ? failure.getMessage() : failure.toString());
     }
     hasFailed = true;
+  }
+
+  /**
+   * Logs a failure that has ended a term. It may recur every second, so it has its stack trace only
+   * once a minute.
+   *
+   * @param message has one placeholder, for the name of the election
+   */
+  void onTermFailed(Logger log, String message, Throwable failure) {
+    if (isStackTraceDue(failure)) {
+      log.error(message, election, failure);
+    } else {
+      log.error(message + ". {}", election, failure.toString());
+    }
+  }
+
+  private boolean isStackTraceDue(Throwable failure) {
+    return stackTraces
+        .computeIfAbsent(failure.getClass(), type -> RateLimit.oncePerMinute(time))
+        .tryAcquire();
   }
 
   /** Removes the candidate from the gauge. Closing twice has no effect. */
