@@ -16,6 +16,10 @@ tests:
         values: 0+9x70
       - series: holdfast_lock_held_seconds_max{job="shop",instance="a",group="election"}
         values: 0+60x70
+      - series: holdfast_lock_hold_seconds_count{job="shop",instance="a",group="election",end="released"}
+        values: 1x70
+      - series: holdfast_lock_hold_seconds_count{job="shop",instance="a",group="order",end="released"}
+        values: 0+9x70
       - series: holdfast_lock_held_seconds_max{job="shop",instance="a",group="order"}
         values: 2x70
       - series: holdfast_lock_lost_total{job="shop",instance="a",group="order",reason="expired"}
@@ -302,3 +306,54 @@ tests:
       - expr: *noLeader
         eval_time: 2m
         exp_samples: [{labels: '{}', value: 1}]
+
+  - name: a leader whose work fails at once on two instances, from minute 5 to 25
+    interval: 1m
+    input_series:
+      - series: holdfast_lock_hold_seconds_count{job="shop",instance="a",group="election",end="released"}
+        values: &eachSecond 0x4 0+60x20 1200x10
+      - series: holdfast_lock_hold_seconds_count{job="shop",instance="b",group="election",end="released"}
+        values: *eachSecond
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 16m
+        exp_samples: &termsKeepEnding [{labels: '{alertname="LeaderTermsKeepEnding"}', value: 1}]
+      - expr: *firing
+        eval_time: 31m
+        exp_samples: []
+
+  - name: a leader whose work fails after a minute, on three instances in turn
+    interval: 1m
+    input_series:
+      - series: holdfast_lock_hold_seconds_count{job="shop",instance="a",group="election",end="released"}
+        values: 0 1x2 2x2 3x2 4x2 5x2 6x2 7x2
+      - series: holdfast_lock_hold_seconds_count{job="shop",instance="b",group="election",end="released"}
+        values: 0x1 1x2 2x2 3x2 4x2 5x2 6x2 7x2
+      - series: holdfast_lock_hold_seconds_count{job="shop",instance="c",group="election",end="released"}
+        values: 0x2 1x2 2x2 3x2 4x2 5x2 6x2 7x2
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 20m
+        exp_samples: *termsKeepEnding
+
+  - name: a deployment that ends the terms of fifty elections twice
+    interval: 1m
+    input_series:
+      - series: holdfast_lock_hold_seconds_count{job="shop",instance="a",group="election",end="released"}
+        values: 0x4 50 stale
+      - series: holdfast_lock_hold_seconds_count{job="shop",instance="b",group="election",end="released"}
+        values: 0x7 50 stale
+    promql_expr_test:
+      - expr: *everFired
+        eval_time: 30m
+        exp_samples: []
+
+  - name: a leader that steps down every five minutes
+    interval: 1m
+    input_series:
+      - series: holdfast_lock_hold_seconds_count{job="shop",instance="a",group="election",end="released"}
+        values: 0x4 1x4 2x4 3x4 4x4 5x4 6x4
+    promql_expr_test:
+      - expr: *everFired
+        eval_time: 34m
+        exp_samples: []

@@ -42,6 +42,19 @@ groups:
           summary: "{{ $labels.job }} has held a lock of {{ $labels.group }} for over an hour"
           description: A lease was never released, or the protected code hangs. GET /actuator/locks lists the leases.
 
+      # Some instance always leads while the work keeps failing, so holdfast_election_leader looks healthy.
+      # "for" outlasts the window, so one deployment or stepDown() is not enough, even with many elections.
+      - alert: LeaderTermsKeepEnding
+        expr: sum by (job) (increase(holdfast_lock_hold_seconds_count{group="election"}[5m])) > 3
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The leaders of {{ $labels.job }} keep ending their terms"
+          description: >-
+            A leader's work probably keeps failing or returning. The logger io.holdfast.lock.LeaderElection
+            names the election and the reason.
+
       - alert: LockQuorumAtItsLimit
         expr: |
           sum by (job, instance) (holdfast_quorum_nodes{state="voting"})
