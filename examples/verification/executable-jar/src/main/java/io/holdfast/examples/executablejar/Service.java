@@ -12,6 +12,7 @@ import org.springframework.scheduling.annotation.EnableScheduling;
  *   <li>{@code leader}: {@link OnlyLeader}
  *   <li>{@code jobs}: {@link ConditionalJobs}. The build's AOT processing uses this profile.
  *   <li>{@code consumer}: {@link LeadingConsumer}
+ *   <li>{@code live-leader}: {@link LiveLeader}
  * </ul>
  */
 @SpringBootApplication(proxyBeanMethods = false)

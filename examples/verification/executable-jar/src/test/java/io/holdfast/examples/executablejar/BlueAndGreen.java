@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 import io.holdfast.examples.executablejar.Journal.Event;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -12,7 +13,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
 
-/** Two instances of the service with a consumer and jobs, and what an operator does to them. */
+/** Two instances of the service with leaders and jobs, and what an operator does to them. */
 final class BlueAndGreen implements AutoCloseable {
 
   static final List<String> NAMES = List.of("blue", "green");
@@ -28,6 +29,7 @@ final class BlueAndGreen implements AutoCloseable {
   private final Path folder;
   private final String[] arguments;
   private final Map<String, Instance> instances = new HashMap<>();
+  private final List<Instance> started = new ArrayList<>();
   private final Set<String> terminated = new HashSet<>();
   private String live = "green";
 
@@ -67,7 +69,10 @@ final class BlueAndGreen implements AutoCloseable {
     instances.get(name).terminate();
   }
 
-  /** Starts the instances that do not run, and waits until records and jobs are processed. */
+  /**
+   * Starts the instances that do not run. Waits until records are processed, and the live instance
+   * runs the jobs and polls.
+   */
   void recover() throws IOException, InterruptedException {
     for (String name : NAMES) {
       if (terminated.remove(name)) {
@@ -77,6 +82,7 @@ final class BlueAndGreen implements AutoCloseable {
       }
       if (!instances.containsKey(name)) {
         instances.put(name, new Instance(folder, name, arguments));
+        started.add(instances.get(name));
       }
     }
     instances.values().forEach(instance -> instance.awaitEvent(LeadingConsumer.READY));
@@ -86,6 +92,21 @@ final class BlueAndGreen implements AutoCloseable {
         seen,
         "a job on " + live,
         event -> event.type().equals(ConditionalJobs.EACH_SECOND) && event.instance().equals(live));
+    await("polling on " + live).atMost(Instance.TIMEOUT).until(this::isLiveInstancePolling);
+  }
+
+  private boolean isLiveInstancePolling() {
+    List<Event> polling =
+        journal.events().stream()
+            .filter(event -> List.of(LiveLeader.BEGINS, LiveLeader.ENDS).contains(event.type()))
+            .toList();
+    Event last = polling.isEmpty() ? null : polling.get(polling.size() - 1);
+    return last != null && last.type().equals(LiveLeader.BEGINS) && last.instance().equals(live);
+  }
+
+  /** Returns the lines that all processes have logged, including those that have ended. */
+  List<String> log() {
+    return started.stream().flatMap(instance -> instance.output().lines()).toList();
   }
 
   /** Waits for an event that follows the given number of events. */

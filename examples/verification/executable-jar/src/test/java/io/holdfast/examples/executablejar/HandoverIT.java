@@ -22,8 +22,11 @@ import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -37,9 +40,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.springframework.kafka.test.EmbeddedKafkaKraftBroker;
 
 /**
- * Two services lead a Kafka listener container and run jobs with a condition. They get SIGTERMs,
- * calls of {@code stepDown()} and switches of the live instance at random moments. {@code
- * -Dholdfast.seed=N} repeats the actions and pauses of a run.
+ * Two services lead a Kafka listener container. The live one also leads a poller, and runs jobs
+ * with a condition. They get SIGTERMs, calls of {@code stepDown()} and switches of the live
+ * instance at random moments. {@code -Dholdfast.seed=N} repeats the actions and pauses of a run.
  */
 @Tag("slow")
 @EnabledIf("io.holdfast.server.testing.RealRedis#isAvailable")
@@ -77,6 +80,10 @@ class HandoverIT {
     /** Longer than the ten seconds that {@code stop()} waits for a container. */
     private static final String SLOW_RECORD_MILLIS = "15000";
 
+    // The records that the topic has before the services start.
+    private static final String BOOKED_EARLIER = "1";
+    private static final String WAITING = "2";
+
     private final long seed = Long.getLong("holdfast.seed", new Random().nextLong());
     private final Random random = new Random(seed);
     private final List<RealRedis> servers = new ArrayList<>();
@@ -85,6 +92,7 @@ class HandoverIT {
         new EmbeddedKafkaKraftBroker(1, 2, LeadingConsumer.TOPIC);
     private KafkaProducer<String, String> producer;
     private List<Event> events;
+    private List<String> log;
 
     /** Returns the setting that names the servers. */
     abstract String startRedis();
@@ -101,11 +109,12 @@ class HandoverIT {
       System.out.println("-Dholdfast.seed=" + seed);
       String redis = startRedis();
       startKafka();
+      leaveTheStateOfAnEarlierVersion();
       var unused = traffic.scheduleWithFixedDelay(() -> send("50"), 0, 250, MILLISECONDS);
       try (BlueAndGreen services =
           new BlueAndGreen(
               folder,
-              "--spring.profiles.active=consumer,jobs",
+              "--spring.profiles.active=consumer,jobs,live-leader",
               "--spring.kafka.bootstrap-servers=" + broker.getBrokersAsString(),
               redis)) {
         services.switchLiveInstance();
@@ -113,6 +122,7 @@ class HandoverIT {
         actAtRandom(services);
         stepDownDuringASlowRecord(services);
         events = services.journal.events();
+        log = services.log();
       }
     }
 
@@ -125,6 +135,20 @@ class HandoverIT {
               Map.of("bootstrap.servers", broker.getBrokersAsString()),
               new StringSerializer(),
               new StringSerializer());
+    }
+
+    /** The service's consumer group has booked one record, and another one is waiting. */
+    private void leaveTheStateOfAnEarlierVersion() throws Exception {
+      for (String record : List.of(BOOKED_EARLIER, WAITING)) {
+        producer.send(new ProducerRecord<>(LeadingConsumer.TOPIC, 0, null, record)).get();
+      }
+      try (Admin admin = Admin.create(Map.of("bootstrap.servers", broker.getBrokersAsString()))) {
+        TopicPartition partition = new TopicPartition(LeadingConsumer.TOPIC, 0);
+        admin
+            .alterConsumerGroupOffsets("shop", Map.of(partition, new OffsetAndMetadata(1)))
+            .all()
+            .get();
+      }
     }
 
     private void send(String millis) {
@@ -197,6 +221,37 @@ class HandoverIT {
           default -> {}
         }
       }
+    }
+
+    @Test
+    void listener_continuesAtTheOffsetsOfTheApplicationsConsumerGroup() {
+      assertThat(events)
+          .filteredOn(event -> event.type().equals(LeadingConsumer.RECORD))
+          .extracting(Event::detail)
+          .contains(WAITING)
+          .doesNotContain(BOOKED_EARLIER);
+    }
+
+    /** After each pair of actions, the play has also waited until the live instance polls. */
+    @Test
+    void pollers_neverRunAtOnce() {
+      Set<String> polling = new HashSet<>();
+      for (Event event : events) {
+        if (event.type().equals(LiveLeader.BEGINS)) {
+          assertThat(polling).as("pollers at %s, seed %s", event, seed).isEmpty();
+          polling.add(event.instance());
+        } else if (event.type().equals(LiveLeader.ENDS)) {
+          polling.remove(event.instance());
+        }
+      }
+    }
+
+    @Test
+    void leaderOfTheLiveInstance_causesNoWarning() {
+      assertThat(log)
+          .filteredOn(line -> line.contains("'poller'"))
+          .isNotEmpty()
+          .allMatch(line -> line.contains(" INFO "));
     }
 
     @Test

@@ -92,8 +92,12 @@ final class Instance implements AutoCloseable {
   @Override
   public void close() {
     process.destroyForcibly().onExit().join();
+    System.out.printf("== Output of %s%n%s%n", name, output());
+  }
+
+  String output() {
     try {
-      System.out.printf("== Output of %s%n%s%n", name, Files.readString(log));
+      return Files.readString(log);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
