@@ -25,6 +25,9 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.beans.factory.annotation.Value;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.autoconfigure.task.TaskSchedulingAutoConfiguration;
@@ -37,6 +40,7 @@ import org.springframework.context.ApplicationListener;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.DependsOn;
+import org.springframework.context.annotation.Import;
 import org.springframework.context.event.ContextRefreshedEvent;
 import org.springframework.context.event.EventListener;
 import org.springframework.core.task.TaskDecorator;
@@ -46,6 +50,7 @@ import org.springframework.scheduling.annotation.EnableScheduling;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.scheduling.annotation.SchedulingConfigurer;
 import org.springframework.scheduling.config.ScheduledTaskRegistrar;
+import org.springframework.stereotype.Component;
 import reactor.core.publisher.Mono;
 
 /** Jobs in applications that Spring Boot starts, with the real scopes, advice and scheduler. */
@@ -156,6 +161,49 @@ class JobApplicationTest {
     await(() -> report(instance).skippedHere() == Skip.NOT_DUE);
     assertThat(report(instance).schedules()).containsExactly("fixedRate PT2H");
     assertThat(work.runs).hasValue(1);
+  }
+
+  @org.springframework.cloud.context.config.annotation.RefreshScope
+  @Component("flags")
+  public static class Flags {
+    private final boolean isEnabled;
+
+    Flags(@Value("${jobs.enabled}") boolean isEnabled) {
+      this.isEnabled = isEnabled;
+    }
+
+    public boolean isEnabled() {
+      return isEnabled;
+    }
+  }
+
+  @Import(Flags.class)
+  static class Switched {
+    private final Work work;
+
+    Switched(Work work) {
+      this.work = work;
+    }
+
+    @Scheduled(fixedRate = 100)
+    @DistributedJob(name = "job", condition = "${job.condition}")
+    public void run() {
+      work.runs.incrementAndGet();
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"@flags.enabled", "@environment.getProperty('jobs.enabled', 'true')"})
+  void condition_thatReadsAFlagBeanOrTheEnvironment_followsARefresh(String condition) {
+    ConfigurableApplicationContext instance =
+        start(Switched.class, "job.condition=" + condition, "jobs.enabled=off");
+    await(() -> report(instance).skippedHere() == Skip.CONDITION_FALSE);
+    assertThat(work.runs).hasValue(0);
+
+    TestPropertyValues.of("jobs.enabled=on").applyTo(instance);
+    instance.getBean(RefreshScope.class).refreshAll();
+
+    await(() -> work.runs.get() > 0);
   }
 
   static class BehindAnInterface {
@@ -294,7 +342,7 @@ class JobApplicationTest {
 
     List<Observation> parents = start(Traced.class).getBean(Traced.class).parents;
 
-    await(() -> parents.size() == 3); // The regular calls, the check at startup, and the follow-up.
+    await(() -> parents.size() == 2); // The regular calls, and the follow-up.
     assertThat(parents).containsOnlyNulls();
   }
 
@@ -311,7 +359,7 @@ class JobApplicationTest {
     @Bean
     ApplicationListener<ContextRefreshedEvent> failure() {
       return event -> {
-        await(() -> EXECUTOR.getCompletedTaskCount() == 2);
+        await(() -> EXECUTOR.getCompletedTaskCount() == 1);
         throw new IllegalStateException("no license");
       };
     }
