@@ -21,8 +21,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.BiConsumer;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.awaitility.Awaitility;
@@ -82,6 +85,79 @@ class LeadersIT {
                 guard.inTransaction(dataSource, term, connection -> rates.save(connection, rate));
               }
             });
+  }
+
+  /** Takes messages on a thread of its own. */
+  private static class Consumer {
+    final BlockingQueue<Integer> messages;
+    final List<Integer> handled;
+    volatile Thread thread;
+    volatile boolean isStopping;
+
+    Consumer(BlockingQueue<Integer> messages, List<Integer> handled) {
+      this.messages = messages;
+      this.handled = handled;
+    }
+
+    void start() {
+      isStopping = false;
+      thread = new Thread(this::consume);
+      thread.start();
+    }
+
+    /** Removes a message only after handling it, so a second consumer would handle it again. */
+    private void consume() {
+      while (!isStopping) {
+        Integer next = messages.peek();
+        LockSupport.parkNanos(Duration.ofMillis(20).toNanos());
+        if (next != null) {
+          handled.add(next);
+          messages.remove(next);
+        }
+      }
+    }
+
+    void stopAndWait() throws InterruptedException {
+      isStopping = true;
+      thread.join();
+    }
+  }
+
+  private static Candidacy consume(LockClient locks, Consumer consumer) {
+    return locks
+        .election("feed")
+        .lead(
+            term -> {
+              try {
+                consumer.start();
+                Thread.sleep(Long.MAX_VALUE); // until the interrupt
+              } finally {
+                consumer.stopAndWait();
+              }
+            });
+  }
+
+  @ParameterizedTest(name = "{0} master(s)")
+  @ValueSource(ints = {1, 3})
+  void consumerWithABacklog_thatStepsDown_handlesEachMessageOnce(int masters) {
+    List<Integer> backlog = IntStream.range(0, 100).boxed().toList();
+    BlockingQueue<Integer> messages = new LinkedBlockingQueue<>(backlog);
+    List<Integer> handled = new CopyOnWriteArrayList<>();
+
+    onTwoInstances(
+        masters,
+        (first, second) -> {
+          Candidacy leader = consume(first, new Consumer(messages, handled));
+          await().until(() -> !handled.isEmpty());
+          Candidacy follower = consume(second, new Consumer(messages, handled));
+          await().until(() -> !second.admin().localWaiters().isEmpty());
+
+          leader.stepDown();
+
+          await().until(() -> follower.term().isPresent() && messages.isEmpty());
+        });
+
+    assertThat(handled).isEqualTo(backlog);
   }
 
   private static void onTwoInstances(int masters, BiConsumer<LockClient, LockClient> test) {

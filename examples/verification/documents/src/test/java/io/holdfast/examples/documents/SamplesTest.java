@@ -32,7 +32,7 @@ class SamplesTest {
   /** The samples that need a message broker. */
   private static final Path LISTENERS = Repository.ROOT.resolve("examples/verification/frameworks");
 
-  /** The consumer of docs/leaders.md, which runs in an executable jar. */
+  /** The recipe of docs/leaders.md for a standby, which runs in an executable jar. */
   private static final Path LEADERS =
       Repository.ROOT.resolve("examples/verification/executable-jar");
 
