@@ -40,9 +40,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Holds each lock on two backends, so that it excludes the clients of either one. An acquisition
- * goes to one side after the other: see {@link MovingAcquisitions}. So do a forced release and the
- * change of a job's record. Every other request goes to both sides at once, and the worse reply
- * counts. Thread-safe.
+ * goes to one side after the other: see {@link MovingAcquisitions}. So does the change of a job's
+ * record. Every other request goes to both sides at once, and the worse reply counts. Thread-safe.
  */
 public final class MovingBackend implements CompositeBackend {
 
@@ -353,38 +352,9 @@ public final class MovingBackend implements CompositeBackend {
     return forceRelease(new LockId(LockType.MUTEX, lockName), null);
   }
 
-  /**
-   * Frees the current half first. If a new client had an exclusive lock, a moving waiter may have
-   * the previous half. On a quorum it keeps that half, because it could not request it again.
-   */
   @Override
   public CompletionStage<ForcedRelease> forceRelease(LockId lock, @Nullable String owner) {
-    boolean hasOneHolder = lock.type() == LockType.MUTEX || lock.type() == LockType.ELECTION;
-    boolean sparesWaiter = hasOneHolder && !sides.previous().hasElections();
-    return forceRelease(sides.current(), lock, owner)
-        .thenCompose(
-            second -> {
-              String only = sparesWaiter && second.wasHeld() ? second.owner() : owner;
-              return forceRelease(sides.previous(), lock, only)
-                  .thenApply(first -> merge(first, second));
-            });
-  }
-
-  private static CompletionStage<ForcedRelease> forceRelease(
-      Side side, LockId lock, @Nullable String owner) {
-    return side.send(any -> side.backend().forceRelease(side.translate(lock), owner));
-  }
-
-  /** After a moving holder, only the smaller token is below the later grants of both sides. */
-  private static ForcedRelease merge(ForcedRelease first, ForcedRelease second) {
-    if (!Objects.equals(first.owner(), second.owner())) {
-      return second.wasHeld() ? second : first;
-    }
-    return new ForcedRelease(
-        second.lockName(),
-        second.owner(),
-        Math.min(first.fencingToken(), second.fencingToken()),
-        first.handedOver() || second.handedOver());
+    return new MovingForcedRelease(sides, lock).run(owner);
   }
 
   @Override

@@ -16,8 +16,9 @@
  * does not know which side that is, and therefore never works with one side alone.
  *
  * <p>Begin with {@code MovingBackend}, which is one backend over two others. {@code
- * MovingAcquisitions} takes both halves of a lock, {@code MovingJobRecords} keeps both copies of a
- * job's record equal, and {@code MoveChecks} finds mistakes in the settings.
+ * MovingAcquisitions} takes both halves of a lock, {@code MovingForcedRelease} frees both for an
+ * operator, {@code MovingJobRecords} keeps both copies of a job's record equal, and {@code
+ * MoveChecks} finds mistakes in the settings.
  */
 @NullMarked
 package io.holdfast.lock.engine.moving;
