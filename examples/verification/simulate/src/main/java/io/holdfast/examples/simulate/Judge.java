@@ -39,6 +39,7 @@ final class Judge {
   private final List<Waiting> justTimedOut = new ArrayList<>();
   private final Set<Integer> jobTimes = new HashSet<>();
   private final List<Grant> downgrading = new ArrayList<>();
+  private final List<Grant> current = new ArrayList<>();
   private String jobRecord = "";
   private long mutexFreeSinceNanos;
   private int granted;
@@ -104,6 +105,7 @@ final class Judge {
     earlier.stream().filter(grant::excludes).forEach(other -> compare(grant, other));
     judgePermits(grant, earlier);
     earlier.add(grant);
+    current.add(grant);
     if (grant.isFixed()) {
       timeline.after(grant.machine().trueNanos(schedule.leaseTime()), () -> fixedLeaseEnds(grant));
     }
@@ -264,6 +266,24 @@ final class Judge {
       violate(
           Violation.Invariant.MAJORITY_SUFFICES,
           "%s tried a free lock: %s".formatted(client, result));
+    }
+  }
+
+  // ---- progress
+
+  /** Returns whether any client that is running has a valid lease. */
+  boolean isLockInUse() {
+    current.removeIf(grant -> grant.machine().isRunning() && !grant.isBelieved());
+    return current.stream().anyMatch(grant -> grant.machine().isRunning());
+  }
+
+  /** Called with the time for which a client in trouble has delayed the healthy clients. */
+  void delayed(long nanos, long limitNanos) {
+    if (nanos > limitNanos) {
+      violate(
+          Violation.Invariant.HEALTHY_CLIENTS_GO_ON,
+          "healthy clients waited %d ms for a lock that no client could use, the limit is %d ms"
+              .formatted(nanos / 1_000_000, limitNanos / 1_000_000));
     }
   }
 

@@ -3,6 +3,7 @@ package io.holdfast.examples.simulate;
 import io.holdfast.lock.redis.RedisNode;
 import io.holdfast.lock.redis.RedisScript;
 import io.holdfast.lock.redis.ServerFacts;
+import io.holdfast.lock.spi.BackendException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -149,7 +150,13 @@ final class Link implements RedisNode {
     }
 
     private void serve() {
-      A served = question.get();
+      A served;
+      try {
+        served = question.get();
+      } catch (BackendException refusal) {
+        reply(askedIn, () -> refuse(refusal));
+        return;
+      }
       if (isRepeated) {
         trace.step(2, number, question.get().hashCode());
       }
@@ -159,6 +166,11 @@ final class Link implements RedisNode {
       } else {
         reply(askedIn, () -> end(served));
       }
+    }
+
+    private void refuse(BackendException refusal) {
+      unanswered.remove(this);
+      answer.completeExceptionally(refusal);
     }
 
     private void end(A served) {

@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.stream.IntStream;
 
 /**
  * The sides and the steps of a schedule that moves the locks. A schedule either takes both rolling
@@ -112,6 +113,24 @@ record MovePlan(
       times.add(random.nextLong(stepNanos) + (random.nextBoolean() ? 0 : stepNanos + waitNanos));
     }
     return times;
+  }
+
+  /** Returns a copy that stays in the middle of a deployment. */
+  MovePlan withoutDeployments() {
+    return new MovePlan(previousMasters, currentMasters, from, false, stepNanos, waitNanos);
+  }
+
+  /** Returns the masters of one side. */
+  List<Integer> side(boolean isPrevious) {
+    return IntStream.range(0, masters())
+        .filter(master -> master < previousMasters == isPrevious)
+        .boxed()
+        .toList();
+  }
+
+  /** Returns the masters of the side that the old or new clients do not use at the start. */
+  List<Integer> sideOfMovingClientsOnly() {
+    return side(/* isPrevious= */ from == State.NEW);
   }
 
   State firstState(int client) {

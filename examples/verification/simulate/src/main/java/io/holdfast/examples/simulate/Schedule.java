@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
@@ -448,7 +449,15 @@ record Schedule(
 
   /** Returns the sides and steps of a schedule that moves the locks. */
   MovePlan movePlan() {
-    return MovePlan.of(seed, kind, scale);
+    MovePlan plan = MovePlan.of(seed, kind, scale);
+    return trouble().isPresent() ? plan.withoutDeployments() : plan;
+  }
+
+  /** Returns the fault that lasts for many lease times, if the schedule consists of one. */
+  Optional<Trouble> trouble() {
+    return faults.size() == 1 && faults.get(0).fault() instanceof Trouble trouble
+        ? Optional.of(trouble)
+        : Optional.empty();
   }
 
   /** Returns the number of masters. */
@@ -504,6 +513,9 @@ record Schedule(
 
   /** Returns how long clients compete for the lock. */
   long lengthNanos() {
+    if (trouble().isPresent()) {
+      return quietFromNanos() + leaseTime().toNanos() / 2;
+    }
     if (kind.isMoving()) {
       return movePlan().lengthNanos();
     }

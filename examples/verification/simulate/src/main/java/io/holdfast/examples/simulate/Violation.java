@@ -43,6 +43,11 @@ record Violation(Invariant invariant, long atNanos, String detail) {
     NO_LEASE_GIVEN_UP,
     /** After the last fault, the lock can be acquired. */
     NO_LOCK_STUCK,
+    /**
+     * A client that cannot use a lock delays the healthy clients by at most one lease time and a
+     * few seconds, however long its trouble lasts.
+     */
+    HEALTHY_CLIENTS_GO_ON,
     /** On one server, waiters are served in FIFO order. */
     FIRST_COME_FIRST_SERVED,
     /** A lease without renewal ends after its lease time. */

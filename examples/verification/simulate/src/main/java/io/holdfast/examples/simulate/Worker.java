@@ -26,6 +26,7 @@ final class Worker {
 
   private static final long CALLBACK_NANOS = MILLI;
   private static final long HOLDER_LOOKUP_NANOS = 100 * MILLI;
+  private static final int LONG_LEASE_FACTOR = 4;
 
   private final String name;
   private final String signature;
@@ -39,7 +40,11 @@ final class Worker {
   private int waiting;
   private int holding;
   private int freeLocks;
+  private boolean holdsLong;
   private boolean closed;
+
+  /** Starts the next call, some time after the last one has ended. */
+  private Runnable nextCall = this::want;
 
   Worker(
       String name,
@@ -90,6 +95,10 @@ final class Worker {
     return waiting == 0 && holding == 0;
   }
 
+  boolean isWaiting() {
+    return waiting > 0;
+  }
+
   boolean uses(LockClient client) {
     return client == locks && !closed;
   }
@@ -125,6 +134,49 @@ final class Worker {
     if (world.schedule().kind() == Schedule.Kind.SLOW) {
       later(scaled(2, 20), this::tryFreeLocks);
     }
+  }
+
+  /**
+   * Starts two series of calls for the one lock of a schedule with long trouble. A healthy client
+   * always waits, and a client in trouble may also only try.
+   */
+  void startBeside(Trouble trouble, boolean isAffected) {
+    // The same for all calls, because a client in trouble would soon be left with only long ones.
+    List<Duration> waitTimes =
+        List.of(Duration.ofHours(1), world.schedule().leaseTime(), Duration.ZERO);
+    Duration waitTime = waitTimes.get(random.nextInt(isAffected ? 3 : 2));
+    nextCall = () -> keepAsking(trouble, isAffected, waitTime);
+    holdsLong = isAffected && random.nextInt(4) == 0;
+    later(scaled(1, 2), nextCall);
+    later(scaled(1, 2), nextCall);
+  }
+
+  /** A fixed lease is long only if the client can still give back the half that others need. */
+  private void keepAsking(Trouble trouble, boolean isAffected, Duration waitTime) {
+    if (world.isEnding() || closed) {
+      return;
+    }
+    Schedule schedule = world.schedule();
+    boolean mayBeLong = isAffected && trouble.form().isOfSide() && !schedule.movePlan().hasQuorum();
+    Duration leaseTime = schedule.leaseTime();
+    Want want = trouble.wants().get(random.nextInt(trouble.wants().size()));
+    boolean isFixed = want != Want.LEADER && !holdsLong && random.nextInt(3) == 0;
+    LockOptions.Builder options = LockOptions.builder().leaseTime(leaseTime);
+    if (isFixed) {
+      options.fixedLease(mayBeLong ? leaseTime.multipliedBy(LONG_LEASE_FACTOR) : leaseTime);
+    } else if (isRetaining && want == Want.MUTEX) {
+      options.retain(schedule.retention());
+    }
+    // A multi-lock keeps its first part while it waits, which docs/moving.md names as a limit.
+    boolean keepsAPart = isAffected && trouble.form().isOfSide() && want == Want.MULTI_LOCK;
+    boolean isLimited = keepsAPart && waitTime.compareTo(leaseTime) > 0;
+    acquire(want, options.waitTime(isLimited ? leaseTime : waitTime).build(), isFixed);
+  }
+
+  /** Returns the time between two calls, which is short beside a long trouble. */
+  private long pauseNanos(long leastMillis, long mostMillis) {
+    long nanos = scaled(leastMillis, mostMillis);
+    return world.schedule().trouble().isPresent() ? nanos / 5 : nanos;
   }
 
   private boolean usesAllKinds() {
@@ -307,7 +359,7 @@ final class Worker {
     }
     world.judgeRefusal(this);
     world.oneIsIdle();
-    later(scaled(1, 25), this::want);
+    later(pauseNanos(1, 25), nextCall);
   }
 
   /** After a timeout, the client asks the holder of the lock what it waits for. */
@@ -355,6 +407,10 @@ final class Worker {
     }
     if (world.schedule().isRollingRestart() && !world.isEnding()) {
       hold = world.schedule().lengthNanos() - world.timeline().nowNanos();
+    }
+    if (world.schedule().trouble().isPresent()) {
+      // A long hold lasts until the trouble has begun, and for a lease time or more beyond that.
+      hold = holdsLong && !world.isEnding() ? scaled(100, 120) : scaled(2, 15);
     }
     lease.onLost(loss -> world.judge().lost(grant, loss));
     write(grant);
@@ -454,7 +510,7 @@ final class Worker {
                   holding--;
                   world.judge().ending(grant);
                   world.oneIsIdle();
-                  later(scaled(0, 30), this::want);
+                  later(pauseNanos(0, 30), nextCall);
                 }));
   }
 }

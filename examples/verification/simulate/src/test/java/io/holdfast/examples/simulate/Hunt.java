@@ -49,6 +49,7 @@ final class Hunt {
       case "one server" -> Schedule.ofOneServer(seed);
       case "quorum kinds" -> Schedule.ofQuorumKinds(seed);
       case "moving" -> MovePlan.schedule(seed);
+      case "trouble" -> Trouble.schedule(seed);
       default -> Schedule.of(seed, false);
     };
   }
