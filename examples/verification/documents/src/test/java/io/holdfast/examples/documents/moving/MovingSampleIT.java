@@ -16,7 +16,7 @@ class MovingSampleIT {
   private static LockClient sample(String oldUri, String newUri) {
     RedisLocks.Builder old = RedisLocks.builder().uri(oldUri).keyPrefix("shop");
     LockClient locks =
-        RedisLocks.builder().uri(newUri).keyPrefix("shop").previous(old::connect).connect();
+        RedisLocks.builder().uri(newUri).keyPrefix("shop2").previous(old::connect).connect();
     return locks;
   }
 
@@ -26,12 +26,14 @@ class MovingSampleIT {
         InMemoryRedis next = InMemoryRedis.start();
         LockClient locks = sample(old.uri(), next.uri());
         Lease lease = locks.lock("order:42").acquire()) {
-      for (InMemoryRedis server : new InMemoryRedis[] {old, next}) {
-        try (LockClient other =
-            RedisLocks.builder().uri(server.uri()).keyPrefix("shop").connect()) {
-          assertThat(other.admin().inspect(lease.lockName()).owner()).isNotNull();
-        }
-      }
+      assertThat(ownerAt(old, "shop", lease)).isNotNull();
+      assertThat(ownerAt(next, "shop2", lease)).isNotNull();
+    }
+  }
+
+  private static String ownerAt(InMemoryRedis server, String keyPrefix, Lease lease) {
+    try (LockClient other = RedisLocks.builder().uri(server.uri()).keyPrefix(keyPrefix).connect()) {
+      return other.admin().inspect(lease.lockName()).owner();
     }
   }
 }
