@@ -1,6 +1,7 @@
 package io.holdfast.lock.redlock;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.holdfast.lock.LeaderElection.Candidacy;
@@ -12,7 +13,9 @@ import io.holdfast.lock.redis.testing.RawRedis;
 import io.holdfast.lock.redis.testing.RedisContract;
 import io.holdfast.lock.spi.LockKind.Family;
 import io.holdfast.lock.testkit.RealTime;
+import io.holdfast.server.embedded.ClusterTopology;
 import io.holdfast.server.embedded.InMemoryRedis;
+import io.holdfast.server.embedded.Topology;
 import io.holdfast.server.faults.ServerFault;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -23,6 +26,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -98,13 +102,13 @@ class MoveOutageIT {
     switch (outage) {
       case DOWN -> newRedis.inject(new ServerFault.Crash());
       case FROZEN -> newRedis.stop();
-      default -> limitMemory("1");
+      default -> limitMemory(newRedis, "1");
     }
     return closedLater(canary);
   }
 
-  private void limitMemory(String bytes) {
-    assertThat(RawRedis.at(newServers.get(0).uri()).command("CONFIG", "SET", "maxmemory", bytes))
+  private static void limitMemory(InMemoryRedis server, String bytes) {
+    assertThat(RawRedis.at(server.uri()).command("CONFIG", "SET", "maxmemory", bytes))
         .startsWith("+OK");
   }
 
@@ -112,7 +116,7 @@ class MoveOutageIT {
     switch (outage) {
       case DOWN -> newServers.get(0).heal(new ServerFault.Crash());
       case FROZEN -> newServers.get(0).resume();
-      default -> limitMemory("0");
+      default -> limitMemory(newServers.get(0), "0");
     }
   }
 
@@ -167,5 +171,29 @@ class MoveOutageIT {
 
     await().until(ofCanary::isDone);
     assertThat(ofCanary).isCompleted();
+  }
+
+  @Test
+  void canary_oneMasterOfTheNewClusterIsFull_getsTheLocksOfTheOtherMasters() throws Exception {
+    try (ClusterTopology cluster = Topology.cluster(3, 0)) {
+      RedisLocks.Builder builder = RedisContract.patient().cluster();
+      cluster.uris().forEach(builder::uri);
+      InMemoryRedis full = cluster.masterOf(NAME);
+      String otherName =
+          Stream.of("a", "b", "c")
+              .filter(name -> cluster.masterOf(name).port() != full.port())
+              .findFirst()
+              .orElseThrow();
+      try (LockClient canary =
+          builder
+              .connectTimeout(Duration.ofMinutes(1))
+              .previous(redis(oldRedis)::connect)
+              .connect()) {
+        limitMemory(full, "1");
+        assertThatThrownBy(canary.lock(NAME)::tryAcquire).hasMessageContaining("OOM");
+
+        assertThat(canary.lock(otherName).tryAcquire()).isPresent();
+      }
+    }
   }
 }
