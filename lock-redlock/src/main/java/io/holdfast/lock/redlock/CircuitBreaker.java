@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 final class CircuitBreaker {
 
   private static final Duration PROBE_AFTER = Duration.ofSeconds(2);
+  private static final Duration OPEN_FOR_VOTES_AFTER = Duration.ofSeconds(3);
   private static final Duration OPEN_AFTER = Duration.ofSeconds(10);
   private static final ScriptCall PROBE =
       new ScriptCall(
@@ -43,7 +44,19 @@ final class CircuitBreaker {
   }
 
   boolean isOpen() {
+    return isProbeOlderThan(OPEN_AFTER);
+  }
+
+  /**
+   * Returns whether to request no more votes, which is earlier than for other requests. The node
+   * may run each request and only lose the reply, and such a vote would block other clients.
+   */
+  boolean isOpenForVotes() {
+    return isProbeOlderThan(OPEN_FOR_VOTES_AFTER);
+  }
+
+  private boolean isProbeOlderThan(Duration age) {
     Long since = probedAt.get();
-    return since != null && time.runningNanos() - since > OPEN_AFTER.toNanos();
+    return since != null && time.runningNanos() - since > age.toNanos();
   }
 }

@@ -26,7 +26,8 @@ final class Voters {
 
   /**
    * Returns for each node why not to request its vote, or null. Unresponsive nodes are asked if
-   * there is no quorum without them: they may be about to reply, unless they hang.
+   * there is no quorum without them: they may be about to reply, unless they have been silent for
+   * seconds.
    */
   private static @Nullable String[] reasonsToSkip(QuorumContext context) {
     @Nullable String[] reasons = new String[context.nodes().size()];
@@ -37,7 +38,7 @@ final class Voters {
     }
     if (context.quorum().isLostWithout(skipped)) {
       for (QuorumNode node : context.nodes()) {
-        if (!node.hangs()) {
+        if (!node.isTooSilentToVote()) {
           reasons[node.index()] = node.eligibility().ineligibleReason();
         }
       }

@@ -102,6 +102,18 @@ class HungMasterTest {
     assertRequestsEnd(() -> locks.lock("job").tryAcquireAsync(Duration.ZERO));
   }
 
+  /** The masters may run each vote and only lose its reply, so that it blocks other clients. */
+  @Test
+  void votes_withAHungMajority_endAfterAFewSeconds() {
+    hung.hang();
+    client.link(1).hang();
+    var waiter = locks.lock("job").tryAcquireAsync(Duration.ofHours(1));
+    masters.time.advance(SECOND.multipliedBy(8));
+
+    assertThat(locks.lock("another").tryAcquireAsync(Duration.ZERO)).isCompletedExceptionally();
+    assertThat(waiter).isNotDone();
+  }
+
   @Test
   void repeatedReleases_end() {
     LeaseKey key = new LeaseKey("job", "ended", SECOND, Duration.ZERO);
