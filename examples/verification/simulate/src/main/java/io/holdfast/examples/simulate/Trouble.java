@@ -114,6 +114,16 @@ record Trouble(Form form, List<Integer> masters, List<Want> wants, long nanos) i
         : client == CLIENT;
   }
 
+  /**
+   * Returns whether healthy clients must not time out. One server would then grant the next queued
+   * reader or permit of the client in trouble: see "Not covered" in
+   * docs/contributing/simulation.md.
+   */
+  boolean needsPatientClients(Schedule schedule) {
+    boolean isShared = wants.stream().anyMatch(want -> !want.kind().isExclusive());
+    return isShared && !form.isOfSide() && !schedule.kind().isQuorumKind();
+  }
+
   @Override
   public void strike(World world) {
     new Progress(world, this).start();
