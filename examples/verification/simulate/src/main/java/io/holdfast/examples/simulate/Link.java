@@ -38,6 +38,7 @@ final class Link implements RedisNode {
   private final long replyNanos;
   private final long requestNanos;
   private final boolean hasTracking;
+  private final boolean hasLongTrouble;
   private final List<Runnable> onConnected = new ArrayList<>();
   private final ArrayDeque<Exchange<?>> unanswered = new ArrayDeque<>();
   private final ArrayDeque<Runnable> heldRequests = new ArrayDeque<>();
@@ -73,6 +74,7 @@ final class Link implements RedisNode {
     this.replyNanos = world.schedule().replyNanos();
     this.requestNanos = world.schedule().requestNanos();
     this.hasTracking = world.schedule().hasTracking();
+    this.hasLongTrouble = world.schedule().trouble().isPresent();
     this.number = number;
     this.random = random;
     this.connected = master.isServing();
@@ -93,6 +95,12 @@ final class Link implements RedisNode {
   public CompletionStage<List<Long>> run(RedisScript script, String[] keys, String... args) {
     if (script.toString().equals("announcements.lua")) {
       return CompletableFuture.completedStage(List.of()); // Its reply is only for the log.
+    }
+    if (hasLongTrouble && !client.isRunning()) {
+      // The judge has read a lease of a frozen client, which then noticed its loss and went on.
+      CompletableFuture<Void> resumed = new CompletableFuture<>();
+      client.receive(() -> resumed.complete(null));
+      return resumed.thenCompose(any -> run(script, keys, args));
     }
     long connection = connection();
     client.sending();
