@@ -235,6 +235,12 @@ class MovingTest extends LockFixture {
     toNewServer("holdfast.lock.previous" + rest).run(MovingTest::assertDoesNotMove);
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"previous", "previous.enabled"})
+  void unknownProperty_thatIsFalse_isAccepted(String name) {
+    toNewServer("holdfast.lock." + name + "=false").run(MovingTest::assertDoesNotMove);
+  }
+
   @Test
   void misspeltAddress_thatAVariableEmpties_isAccepted() {
     withVariables(
