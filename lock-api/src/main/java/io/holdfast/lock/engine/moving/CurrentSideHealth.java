@@ -1,12 +1,16 @@
 package io.holdfast.lock.engine.moving;
 
+import io.holdfast.lock.engine.runtime.Engine;
 import io.holdfast.lock.engine.runtime.Stages;
 import io.holdfast.lock.spi.BackendException;
 import io.holdfast.lock.spi.LeaseKey;
+import java.time.Duration;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -62,9 +66,15 @@ final class CurrentSideHealth {
             });
   }
 
-  /** A check reports even a missing permission as transient, but a call must not wait for it. */
+  /**
+   * A check reports even a missing permission as transient, but a call must not wait for that. The
+   * last failure alone does not decide, because an ordinary outage may have begun since then.
+   */
   private static BackendException refusal(Throwable ofCheck, Throwable last) {
-    boolean isPermanent = last instanceof BackendException known && !known.isRetryable();
+    boolean isPermanent =
+        isPermanent(last)
+            && Stream.iterate(ofCheck, Objects::nonNull, Throwable::getCause)
+                .anyMatch(CurrentSideHealth::isPermanent);
     String message = String.valueOf(ofCheck.getMessage());
     return (isPermanent
             ? BackendException.permanentFailure(message, ofCheck)
@@ -86,20 +96,30 @@ final class CurrentSideHealth {
     }
   }
 
-  /** Has a timeout of its own, because a quorum's check can take a whole lease time. */
+  /**
+   * Has a timeout of its own, because a quorum's check can take a whole lease time. A permanent
+   * failure means that the health is unknown, so that only a request for the lock can show it.
+   */
   private CompletionStage<Void> check(Function<Side, CompletionStage<Void>> request) {
+    Engine engine = sides.previousEngine();
     return sides
         .current()
-        .send(side -> sides.previousEngine().invokeWithTimeout(() -> request.apply(side)))
+        .send(side -> engine.invokeWithTimeout(extraTime(), () -> request.apply(side)))
         .exceptionallyCompose(
             failure ->
-                isUnknown(Stages.unwrap(failure))
+                isPermanent(Stages.unwrap(failure))
                     ? CompletableFuture.completedStage(null)
                     : CompletableFuture.failedStage(failure));
   }
 
-  /** Returns whether the health is unknown, so that only a request for the lock can show it. */
-  private static boolean isUnknown(Throwable failure) {
+  /** The engine allows two request timeouts of the previous side, which may be the faster side. */
+  private Duration extraTime() {
+    Duration ofPrevious = sides.previous().backend().requestTimeout();
+    Duration difference = sides.current().backend().requestTimeout().minus(ofPrevious);
+    return difference.isNegative() ? Duration.ZERO : difference.multipliedBy(2);
+  }
+
+  private static boolean isPermanent(Throwable failure) {
     return failure instanceof BackendException known && !known.isRetryable();
   }
 }
