@@ -33,6 +33,8 @@ import org.springframework.scheduling.annotation.Scheduled;
 @Tag("ci")
 class SharedSchedulerTest extends LockFixture {
 
+  private static final int PAUSED_JOBS = 20;
+
   private final Flags flags = new Flags();
 
   @EnableScheduling
@@ -54,19 +56,91 @@ class SharedSchedulerTest extends LockFixture {
     }
   }
 
-  /** The condition is evaluated again after ten seconds, long before the next call. */
+  /** Each condition is evaluated again after ten seconds, long before the next call. */
   static class Paused {
     final AtomicInteger runs = new AtomicInteger();
 
     @Scheduled(fixedRate = 10, timeUnit = TimeUnit.HOURS)
-    @DistributedJob(condition = "@flags.allows('first')")
-    public void first() {
+    @DistributedJob(condition = "@flags.allows('1')")
+    public void job1() {
       runs.incrementAndGet();
     }
 
     @Scheduled(fixedRate = 10, timeUnit = TimeUnit.HOURS)
-    @DistributedJob(condition = "@flags.allows('second')")
-    public void second() {}
+    @DistributedJob(condition = "@flags.allows('2')")
+    public void job2() {}
+
+    @Scheduled(fixedRate = 10, timeUnit = TimeUnit.HOURS)
+    @DistributedJob(condition = "@flags.allows('3')")
+    public void job3() {}
+
+    @Scheduled(fixedRate = 10, timeUnit = TimeUnit.HOURS)
+    @DistributedJob(condition = "@flags.allows('4')")
+    public void job4() {}
+
+    @Scheduled(fixedRate = 10, timeUnit = TimeUnit.HOURS)
+    @DistributedJob(condition = "@flags.allows('5')")
+    public void job5() {}
+
+    @Scheduled(fixedRate = 10, timeUnit = TimeUnit.HOURS)
+    @DistributedJob(condition = "@flags.allows('6')")
+    public void job6() {}
+
+    @Scheduled(fixedRate = 10, timeUnit = TimeUnit.HOURS)
+    @DistributedJob(condition = "@flags.allows('7')")
+    public void job7() {}
+
+    @Scheduled(fixedRate = 10, timeUnit = TimeUnit.HOURS)
+    @DistributedJob(condition = "@flags.allows('8')")
+    public void job8() {}
+
+    @Scheduled(fixedRate = 10, timeUnit = TimeUnit.HOURS)
+    @DistributedJob(condition = "@flags.allows('9')")
+    public void job9() {}
+
+    @Scheduled(fixedRate = 10, timeUnit = TimeUnit.HOURS)
+    @DistributedJob(condition = "@flags.allows('10')")
+    public void job10() {}
+
+    @Scheduled(fixedRate = 10, timeUnit = TimeUnit.HOURS)
+    @DistributedJob(condition = "@flags.allows('11')")
+    public void job11() {}
+
+    @Scheduled(fixedRate = 10, timeUnit = TimeUnit.HOURS)
+    @DistributedJob(condition = "@flags.allows('12')")
+    public void job12() {}
+
+    @Scheduled(fixedRate = 10, timeUnit = TimeUnit.HOURS)
+    @DistributedJob(condition = "@flags.allows('13')")
+    public void job13() {}
+
+    @Scheduled(fixedRate = 10, timeUnit = TimeUnit.HOURS)
+    @DistributedJob(condition = "@flags.allows('14')")
+    public void job14() {}
+
+    @Scheduled(fixedRate = 10, timeUnit = TimeUnit.HOURS)
+    @DistributedJob(condition = "@flags.allows('15')")
+    public void job15() {}
+
+    @Scheduled(fixedRate = 10, timeUnit = TimeUnit.HOURS)
+    @DistributedJob(condition = "@flags.allows('16')")
+    public void job16() {}
+
+    @Scheduled(fixedRate = 10, timeUnit = TimeUnit.HOURS)
+    @DistributedJob(condition = "@flags.allows('17')")
+    public void job17() {}
+
+    @Scheduled(fixedRate = 10, timeUnit = TimeUnit.HOURS)
+    @DistributedJob(condition = "@flags.allows('18')")
+    public void job18() {}
+
+    @Scheduled(fixedRate = 10, timeUnit = TimeUnit.HOURS)
+    @DistributedJob(condition = "@flags.allows('19')")
+    public void job19() {}
+
+    @Scheduled(fixedRate = 10, timeUnit = TimeUnit.HOURS)
+    @DistributedJob(condition = "@flags.allows('20')")
+    public void job20() {}
 
     int runs() {
       return runs.get();
@@ -131,7 +205,7 @@ class SharedSchedulerTest extends LockFixture {
         .run(
             context -> {
               AtomicInteger ticks = context.getBean(Ticker.class).ticks;
-              await().until(() -> flags.waiting.size() == 2);
+              await().until(() -> flags.waiting.size() == PAUSED_JOBS);
 
               int before = ticks.get();
 
@@ -141,7 +215,7 @@ class SharedSchedulerTest extends LockFixture {
 
   @Test
   void repeatedEvaluationsThatHang_endWithTheApplication() {
-    pausedJobs().run(context -> await().until(() -> flags.waiting.size() == 2));
+    pausedJobs().run(context -> await().until(() -> flags.waiting.size() == PAUSED_JOBS));
 
     await().until(() -> flags.waiting.stream().noneMatch(Thread::isAlive));
   }
@@ -166,7 +240,7 @@ class SharedSchedulerTest extends LockFixture {
     pausedJobs()
         .run(
             context -> {
-              await().until(() -> flags.asked.size() == 2);
+              await().until(() -> flags.asked.size() == PAUSED_JOBS);
               context.stop();
               context.start();
 
