@@ -3,7 +3,6 @@ package io.holdfast.lock.spring.internal.job;
 import io.holdfast.lock.spring.DistributedJob;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -59,23 +58,30 @@ final class ConditionEvaluator {
   }
 
   /**
-   * Starts an evaluation between two calls, on another thread. A failure counts as false.
+   * Starts an evaluation between two calls on another thread.
    *
-   * @return false if the last such evaluation is still in progress, so that no result will follow
+   * @param evaluation calls {@link #evaluateBetweenCalls}
+   * @return false if the last such evaluation is still in progress, so that this one is not started
    */
-  boolean tryEvaluateBetweenCalls(JobThreads threads, Consumer<Boolean> onResult) {
-    if (!hasCondition()) {
-      onResult.accept(true);
-      return true;
-    }
+  boolean tryStart(JobThreads threads, Runnable evaluation) {
     if (isEvaluatingBetweenCalls.getAndSet(true)) {
       return false;
     }
-    threads.evaluate(() -> onResult.accept(evaluateBetweenCalls(threads)));
+    threads.evaluate(
+        () -> {
+          try {
+            evaluation.run();
+          } finally {
+            isEvaluatingBetweenCalls.set(false);
+          }
+        });
     return true;
   }
 
-  private boolean evaluateBetweenCalls(JobThreads threads) {
+  /**
+   * Evaluates the condition between two calls, on the current thread. A failure counts as false.
+   */
+  boolean evaluateBetweenCalls(JobThreads threads) {
     try {
       return evaluate();
     } catch (RuntimeException | Error e) { // Also errors, because the evaluations have to go on.
@@ -88,8 +94,6 @@ final class ConditionEvaluator {
             e);
       }
       return false;
-    } finally {
-      isEvaluatingBetweenCalls.set(false);
     }
   }
 

@@ -54,19 +54,13 @@ final class ConditionWait {
     if (skipped.schedule() instanceof Interval || skipped.mayStillCatchUp()) {
       Task next = scheduler.newTask(step -> evaluate(step, job, skipped));
       if (current.compareAndSet(last, next)) {
-        next.scheduleCheck(skipped.conditionPauseMillis());
+        next.scheduleEvaluation(job, skipped.conditionPauseMillis());
       }
     }
   }
 
   private void evaluate(Task step, Job job, JobTick skipped) {
-    if (!scheduler.tryEvaluate(job, isTrue -> onResult(step, job, skipped, isTrue))) {
-      evaluateLater(step, job, skipped);
-    }
-  }
-
-  private void onResult(Task step, Job job, JobTick skipped, boolean isTrue) {
-    if (!isTrue) {
+    if (!scheduler.isConditionTrue(job)) {
       evaluateLater(step, job, skipped);
     } else if (current.compareAndSet(step, null)) {
       onTrue.accept(skipped);

@@ -14,10 +14,12 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.springframework.core.task.TaskDecorator;
 import org.springframework.scheduling.TaskScheduler;
 
 /**
@@ -33,6 +35,9 @@ import org.springframework.scheduling.TaskScheduler;
  *       the observation of that call.
  * </ul>
  *
+ * <p>A condition may need the thread-local values of a call. So an evaluation passes through the
+ * scheduler's decorator, and runs on the scheduler itself if that decorator is unknown.
+ *
  * <p>Thread-safe.
  */
 final class FollowUpScheduler {
@@ -42,11 +47,12 @@ final class FollowUpScheduler {
   /** A cancelled task can stay in the executor's queue for this long. */
   private static final Duration PERIOD = Duration.ofMinutes(1);
 
-  /** The time after which a check looks again whether a stopped application has been started. */
-  private static final long STOPPED_PAUSE_MILLIS = 1_000;
+  /** The time after which a check that could not start is tried again. */
+  private static final long BLOCKED_PAUSE_MILLIS = 1_000;
 
   private final TaskScheduler scheduler;
   private final JobThreads threads;
+  private final @Nullable TaskDecorator decorator;
   private final JobTask job;
   private final Clock clock;
 
@@ -59,9 +65,11 @@ final class FollowUpScheduler {
   private volatile @Nullable Future<?> regular;
   private volatile boolean isCancelled;
 
-  FollowUpScheduler(TaskScheduler scheduler, JobThreads threads, JobTask job) {
+  FollowUpScheduler(
+      TaskScheduler scheduler, JobThreads threads, @Nullable TaskDecorator decorator, JobTask job) {
     this.scheduler = scheduler;
     this.threads = threads;
+    this.decorator = decorator;
     this.job = job;
     this.clock = clockOf(scheduler, job);
   }
@@ -109,9 +117,9 @@ final class FollowUpScheduler {
     return new Task(action, onRejected);
   }
 
-  /** See {@link ConditionEvaluator#tryEvaluateBetweenCalls}. */
-  boolean tryEvaluate(Job ofJob, Consumer<Boolean> onResult) {
-    return ofJob.condition().tryEvaluateBetweenCalls(threads, onResult);
+  /** Evaluates the condition, for an action of {@link Task#scheduleEvaluation}. */
+  boolean isConditionTrue(Job ofJob) {
+    return ofJob.condition().evaluateBetweenCalls(threads);
   }
 
   /** Cancels all tasks, and ignores later ones. */
@@ -137,27 +145,72 @@ final class FollowUpScheduler {
 
     /** Schedules an action that neither calls the job nor waits for the application's code. */
     void scheduleCheck(long waitMillis) {
-      TimerCall.runOutside(
+      BooleanSupplier start =
           () -> {
-            if (register()) {
-              Cancellable timer = threads.schedule(waitMillis, this::check);
-              end().thenRun(timer::cancel);
-            }
-          });
+            action.accept(this);
+            return true;
+          };
+      TimerCall.runOutside(() -> startTimer(waitMillis, start));
     }
 
-    /** A stopped application has no client, and may have stopped the beans of the condition. */
-    private void check() {
-      if (mayRun.get() && isActive() && job.jobs().stream().anyMatch(Job::isStopping)) {
-        threads.schedule(STOPPED_PAUSE_MILLIS, this::check);
+    /** Schedules an action that evaluates the condition of the job, which may hang. */
+    void scheduleEvaluation(Job ofJob, long waitMillis) {
+      ConditionEvaluator condition = ofJob.condition();
+      TaskDecorator known = decorator;
+      if (!condition.hasCondition()) {
+        scheduleCheck(waitMillis);
+      } else if (known == null) {
+        scheduleBesideCalls(waitMillis);
       } else {
-        run();
+        runOutsideCall(() -> decorateAndSchedule(known, condition, waitMillis));
+      }
+    }
+
+    /** Decorates now, as a scheduler does, because a decorator may copy values of this thread. */
+    private void decorateAndSchedule(
+        TaskDecorator known, ConditionEvaluator condition, long waitMillis) {
+      try {
+        Runnable evaluation = known.decorate(job.beside(() -> action.accept(this)));
+        startTimer(waitMillis, () -> condition.tryStart(threads, evaluation));
+      } catch (RuntimeException e) {
+        LOG.warn("Could not schedule an evaluation of the condition of {}: {}", job, e.toString());
+        reject();
+      }
+    }
+
+    private void startTimer(long waitMillis, BooleanSupplier tryStart) {
+      if (register()) {
+        Cancellable timer = threads.schedule(waitMillis, () -> check(tryStart));
+        end().thenRun(timer::cancel);
+      }
+    }
+
+    /**
+     * Waits while the job has an evaluation in progress, and while the application is stopped. A
+     * stopped application has no client, and may have stopped the beans of the condition.
+     */
+    private void check(BooleanSupplier tryStart) {
+      boolean isBlocked = false;
+      try {
+        if (mayRun.get() && isActive()) {
+          isBlocked = job.jobs().stream().anyMatch(Job::isStopping) || !tryStart.getAsBoolean();
+        }
+      } finally {
+        if (isBlocked) {
+          threads.schedule(BLOCKED_PAUSE_MILLIS, () -> check(tryStart));
+        } else {
+          ended.complete(false);
+        }
       }
     }
 
     /** Schedules an action whose exception must reach the scheduler's error handler. */
     void scheduleReport() {
-      Instant time = clock.instant();
+      scheduleBesideCalls(0);
+    }
+
+    private void scheduleBesideCalls(long waitMillis) {
+      Instant time = clock.instant().plusMillis(waitMillis);
       runOutsideCall(() -> submit(job.beside(this::run), time, /* isDelay= */ false));
     }
 

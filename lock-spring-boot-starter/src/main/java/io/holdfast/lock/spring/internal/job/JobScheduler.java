@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Delayed;
@@ -18,6 +19,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
+import org.springframework.core.task.TaskDecorator;
 import org.springframework.scheduling.TaskScheduler;
 import org.springframework.scheduling.Trigger;
 import org.springframework.scheduling.TriggerContext;
@@ -41,6 +43,7 @@ final class JobScheduler implements TaskScheduler {
 
   private final TaskScheduler delegate;
   private final JobThreads threads;
+  private final Function<Runnable, Optional<TaskDecorator>> decorators;
   private final Collection<Job> jobs;
   private final Set<Job> named = ConcurrentHashMap.newKeySet();
   private final Set<Job> scheduled = ConcurrentHashMap.newKeySet();
@@ -50,11 +53,17 @@ final class JobScheduler implements TaskScheduler {
   /**
    * Creates the wrapper of a scheduler.
    *
+   * @param decorators finds the decorator of a task, as {@link TaskDecorators#of} does
    * @param jobs a live view, because a bean may be created at any time
    */
-  JobScheduler(TaskScheduler delegate, JobThreads threads, Collection<Job> jobs) {
+  JobScheduler(
+      TaskScheduler delegate,
+      JobThreads threads,
+      Function<Runnable, Optional<TaskDecorator>> decorators,
+      Collection<Job> jobs) {
     this.delegate = delegate;
     this.threads = threads;
+    this.decorators = decorators;
     this.jobs = jobs;
   }
 
@@ -196,7 +205,8 @@ final class JobScheduler implements TaskScheduler {
         old.cancel(/* mayInterrupt= */ false);
       }
     }
-    JobTimer timer = new JobTimer(new FollowUpScheduler(delegate, threads, task), task);
+    TaskDecorator decorator = decorators.apply(task.runnable()).orElse(null);
+    JobTimer timer = new JobTimer(new FollowUpScheduler(delegate, threads, decorator, task), task);
     timers.add(timer);
     return timer;
   }

@@ -73,11 +73,11 @@ final class JobThreads {
     return new JobThreads(new SystemTimer(timer), evaluations, List.of(timer, evaluations));
   }
 
-  /** The threads inherit nothing from the thread that happens to start them. */
+  /** Like those of a scheduler, the threads inherit thread-local values, such as a tenant. */
   private static ThreadFactory daemons(String prefix, @Nullable ClassLoader loader) {
     AtomicInteger count = new AtomicInteger();
     return task -> {
-      Thread thread = new Thread(null, task, prefix + count.incrementAndGet(), 0, false);
+      Thread thread = new Thread(task, prefix + count.incrementAndGet());
       thread.setDaemon(true);
       thread.setContextClassLoader(loader);
       return thread;

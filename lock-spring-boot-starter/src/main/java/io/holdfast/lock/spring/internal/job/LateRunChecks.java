@@ -48,25 +48,19 @@ final class LateRunChecks {
     if (replaced != null) {
       replaced.cancel(/* mayInterrupt= */ false);
     }
-    job.whenReady(() -> next.scheduleCheck(waitMillis));
+    job.whenReady(() -> next.scheduleEvaluation(job, waitMillis));
   }
 
   /** Does not replace the check of a later call, which has begun during a slow evaluation. */
   private void repeat(Task step, Job job, JobTick last, long waitMillis) {
     Task next = scheduler.newTask(again -> evaluate(again, job, last));
     if (checks.replace(job, step, next)) {
-      next.scheduleCheck(waitMillis);
+      next.scheduleEvaluation(job, waitMillis);
     }
   }
 
   private void evaluate(Task step, Job job, JobTick last) {
-    if (!scheduler.tryEvaluate(job, isTrue -> onResult(step, job, last, isTrue))) {
-      repeat(step, job, last, last.checkMillis());
-    }
-  }
-
-  private void onResult(Task step, Job job, JobTick last, boolean isTrue) {
-    if (isTrue) {
+    if (scheduler.isConditionTrue(job)) {
       job.read(
           reply -> onReply(step, job, last, reply),
           failure -> repeat(step, job, last, last.checkMillis()));

@@ -20,7 +20,6 @@ import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Delayed;
-import java.util.concurrent.Executor;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.PriorityBlockingQueue;
 import java.util.concurrent.ScheduledFuture;
@@ -109,7 +108,6 @@ final class VirtualSchedulers {
                 if (bean instanceof DistributedJobs) {
                   Object threads = ReflectionTestUtils.getField(bean, "threads");
                   ReflectionTestUtils.setField(threads, "timer", timer);
-                  ReflectionTestUtils.setField(threads, "evaluations", (Executor) Runnable::run);
                 }
                 return bean;
               }
