@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.holdfast.lock.spring.DistributedJob;
 import io.holdfast.lock.spring.core.LockFixture;
 import java.util.List;
+import java.util.UUID;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
@@ -84,6 +85,7 @@ class ConditionContextTest extends LockFixture {
 
   private ApplicationContextRunner pausedJob() {
     return application()
+        .withPropertyValues("holdfast.lock.key-prefix=" + UUID.randomUUID()) // So the job is due.
         .withConfiguration(AutoConfigurations.of(TaskSchedulingAutoConfiguration.class))
         .withUserConfiguration(Scheduling.class)
         .withBean("flags", Flags.class, () -> flags)
