@@ -27,6 +27,8 @@ import org.jspecify.annotations.Nullable;
  */
 record MovingForcedRelease(Sides sides, LockId lock) {
 
+  private static final List<@Nullable String> ANY_OWNER = Collections.singletonList(null);
+
   /** Releases what this owner holds, or what all present holders hold if the owner is null. */
   CompletionStage<ForcedRelease> run(@Nullable String owner) {
     // A latch has no holders, which the sides report as an error.
@@ -34,14 +36,30 @@ record MovingForcedRelease(Sides sides, LockId lock) {
       List<@Nullable String> only = Collections.singletonList(owner);
       return release(only, only);
     }
-    return sides
-        .both(
-            side -> side.backend().inspect(side.translate(lock)),
-            (first, second) ->
-                release(
-                    owners(first.holders().stream().filter(half -> !isWaiter(half, second))),
-                    owners(second.holders().stream())))
+    CompletionStage<LockReport> ofPrevious =
+        inspect(sides.previous()).exceptionallyCompose(this::failAfterReleasingCurrent);
+    return ofPrevious
+        .thenCombine(inspect(sides.current()), this::releaseHolders)
         .thenCompose(Function.identity());
+  }
+
+  private CompletionStage<LockReport> inspect(Side side) {
+    return side.send(any -> side.backend().inspect(side.translate(lock)));
+  }
+
+  /** New clients need only the current half, so they can work while the previous side is down. */
+  private CompletionStage<LockReport> failAfterReleasingCurrent(Throwable failure) {
+    return release(sides.current(), ANY_OWNER)
+        .thenCompose(released -> CompletableFuture.failedStage(failure));
+  }
+
+  private CompletionStage<ForcedRelease> releaseHolders(LockReport first, LockReport second) {
+    if (first.holders().isEmpty() && second.holders().isEmpty()) {
+      return release(ANY_OWNER, ANY_OWNER); // A minority of a quorum can still have a key.
+    }
+    return release(
+        owners(first.holders().stream().filter(half -> !isWaiter(half, second))),
+        owners(second.holders().stream()));
   }
 
   private static List<String> owners(Stream<LockHolder> holders) {
