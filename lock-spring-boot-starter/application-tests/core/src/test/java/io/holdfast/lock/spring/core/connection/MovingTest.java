@@ -241,6 +241,25 @@ class MovingTest extends LockFixture {
     toNewServer("holdfast.lock." + name + "=false").run(MovingTest::assertDoesNotMove);
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"redis.password", "redis.username", "redis.timeout", "redis.ssl.enabled"})
+  void unknownProperty_thatSaysOnlyHowToConnect_isAccepted(String name) {
+    toNewServer(PREVIOUS + name + "=true").run(MovingTest::assertDoesNotMove);
+  }
+
+  @Test
+  void emptyVariables_endTheMove_alsoBesideAVariableOfTheFormerAddress() {
+    String uri = PREVIOUS + "redis.uri=redis://${HOLDFAST_LOCK_PREVIOUS_REDIS_HOST}";
+
+    withVariables(
+            toNewServer(OLD_PREFIX, uri),
+            Map.of(
+                "HOLDFAST_LOCK_PREVIOUS_KEYPREFIX", "",
+                "HOLDFAST_LOCK_PREVIOUS_REDIS_URI", "",
+                "HOLDFAST_LOCK_PREVIOUS_REDIS_HOST", "old"))
+        .run(MovingTest::assertDoesNotMove);
+  }
+
   @Test
   void misspeltAddress_thatAVariableEmpties_isAccepted() {
     withVariables(
