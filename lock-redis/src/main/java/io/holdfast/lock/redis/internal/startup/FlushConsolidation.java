@@ -11,7 +11,11 @@ import io.netty.util.concurrent.SingleThreadEventExecutor;
  */
 final class FlushConsolidation extends FlushConsolidationHandler {
 
-  /** With more, the server waits while the client still encodes, and then the client waits. */
+  /**
+   * With more, the server waits while the client still encodes, and then the client waits. Fewer
+   * gain little behind a network, and lose more than that with 128 threads or 1,000 requests in
+   * flight. {@code examples/run benchmarks --delay 1} measures both.
+   */
   private static final int MAX_CONSOLIDATED_FLUSHES = 16;
 
   FlushConsolidation() {
