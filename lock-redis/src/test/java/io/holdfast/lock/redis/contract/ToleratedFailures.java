@@ -88,7 +88,9 @@ final class ToleratedFailures implements BeforeEachCallback, TestExecutionExcept
     tolerated.incrementAndGet();
   }
 
-  /** Fails if so many failures were tolerated that the contract shows little, and counts anew. */
+  /**
+   * Fails if so many failures were tolerated that the contract shows little, and resets the counts.
+   */
   void assertFewWereTolerated() {
     int all = tests.getAndSet(0);
     int failed = tolerated.getAndSet(0);

@@ -5,6 +5,8 @@ import java.lang.reflect.Method;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Executor;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.ThreadPoolExecutor;
 import org.jspecify.annotations.Nullable;
 import org.springframework.core.NativeDetector;
 import org.springframework.core.task.TaskDecorator;
@@ -31,7 +33,8 @@ final class TaskDecorators {
 
   /**
    * Returns the decorator that the scheduler applies to the task, or {@link #NONE}. The result is
-   * empty if the scheduler may add something in another way, as a wrapper or a subclass can.
+   * empty if the scheduler may add something in another way, as a wrapper, a subclass or a thread
+   * factory can.
    */
   static Optional<TaskDecorator> of(TaskScheduler scheduler, Runnable task) {
     if (NativeDetector.inNativeImage()) {
@@ -61,10 +64,25 @@ final class TaskDecorators {
     Class<?> type = scheduler.getClass();
     if (type == ConcurrentTaskScheduler.class) {
       Executor executor = ((ConcurrentTaskScheduler) scheduler).getConcurrentExecutor();
-      return executor.getClass().getPackageName().equals(Executor.class.getPackageName());
+      return isOfTheJdk(executor)
+          && (!(executor instanceof ThreadPoolExecutor pool)
+              || isPlainFactory(pool.getThreadFactory()));
     }
-    return type == ThreadPoolTaskScheduler.class
-        || (type == SimpleAsyncTaskScheduler.class && field(scheduler, Executor.class) == null);
+    boolean isKnown =
+        type == ThreadPoolTaskScheduler.class
+            || (type == SimpleAsyncTaskScheduler.class && field(scheduler, Executor.class) == null);
+    return isKnown && isPlainFactory(field(scheduler, ThreadFactory.class));
+  }
+
+  /** Spring's schedulers are their own thread factories unless the application sets another one. */
+  private static boolean isPlainFactory(@Nullable ThreadFactory factory) {
+    return factory == null
+        || isOfTheJdk(factory)
+        || factory.getClass().getName().startsWith("org.springframework.scheduling.");
+  }
+
+  private static boolean isOfTheJdk(Object object) {
+    return object.getClass().getPackageName().startsWith("java.");
   }
 
   /** Returns null if the field is not set, or if this version of Spring has none. */

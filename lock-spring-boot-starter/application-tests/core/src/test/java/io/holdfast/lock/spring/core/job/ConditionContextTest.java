@@ -151,6 +151,28 @@ class ConditionContextTest extends LockFixture {
   }
 
   @Test
+  void schedulerWithItsOwnThreadFactory_runsTheEvaluationsItself() {
+    ThreadPoolTaskScheduler scheduler = new ThreadPoolTaskScheduler();
+    scheduler.setThreadFactory(task -> new Thread(withTenant("acme", task)));
+
+    List<Seen> seen =
+        untilTheRun(pausedJob().withBean(ThreadPoolTaskScheduler.class, () -> scheduler));
+
+    assertThat(seen).extracting(Seen::tenant).containsOnly("acme");
+  }
+
+  @Test
+  void executorWithItsOwnThreadFactory_runsTheEvaluationsItself() {
+    ScheduledExecutorService executor =
+        new ScheduledThreadPoolExecutor(1, task -> new Thread(withTenant("acme", task)));
+
+    List<Seen> seen =
+        untilTheRun(pausedJob().withBean(ScheduledExecutorService.class, () -> executor));
+
+    assertThat(seen).extracting(Seen::tenant).containsOnly("acme");
+  }
+
+  @Test
   void inheritableValueOfTheStartingThread_isInherited() {
     INHERITED.set("acme");
 
