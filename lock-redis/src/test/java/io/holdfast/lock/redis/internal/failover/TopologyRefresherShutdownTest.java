@@ -3,6 +3,8 @@ package io.holdfast.lock.redis.internal.failover;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.lock.testkit.ExpectedErrors;
+import io.holdfast.server.embedded.ClusterTopology;
+import io.holdfast.server.embedded.Topology;
 import io.lettuce.core.cluster.RedisClusterClient;
 import io.lettuce.core.cluster.event.ClusterTopologyChangedEvent;
 import io.lettuce.core.event.DefaultEventBus;
@@ -12,6 +14,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import reactor.core.Disposable;
 import reactor.core.scheduler.Scheduler;
@@ -19,6 +22,12 @@ import reactor.core.scheduler.Schedulers;
 
 /** An application that shuts down its Lettuce resources before it closes the lock client. */
 class TopologyRefresherShutdownTest {
+
+  @AutoClose private final ClusterTopology cluster = Topology.cluster(1, 0);
+
+  /** Has resources of its own, so that its connection publishes no events to the refresher. */
+  @AutoClose
+  private final RedisClusterClient connector = RedisClusterClient.create(cluster.uris().get(0));
 
   @Test
   void event_afterTheShutdown_logsNoError() throws Exception {
@@ -53,8 +62,9 @@ class TopologyRefresherShutdownTest {
   }
 
   /** Its client never connects, so it has nothing to close. */
-  private static TopologyRefresher refresher(ClientResources resources) {
-    return new TopologyRefresher(RedisClusterClient.create(resources, "redis://unused"), null);
+  private TopologyRefresher refresher(ClientResources resources) {
+    return new TopologyRefresher(
+        RedisClusterClient.create(resources, "redis://unused"), connector.connect());
   }
 
   /** Runs an action between an event's arrival and the scheduling of its delivery. */
