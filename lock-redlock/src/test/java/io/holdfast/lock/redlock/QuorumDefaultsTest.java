@@ -229,7 +229,7 @@ class QuorumDefaultsTest {
         .withThrowableThat()
         .havingCause()
         .isInstanceOf(LockUnavailableException.class)
-        .withMessageContaining("redis://A failed: did not reply");
+        .withMessageContaining("redis://A failed: has not replied for 9.");
   }
 
   // ---- a process that does not run
