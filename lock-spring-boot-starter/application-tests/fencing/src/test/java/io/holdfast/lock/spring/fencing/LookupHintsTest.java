@@ -90,8 +90,10 @@ class LookupHintsTest {
   @Test
   void methodsAndFields_haveHints() {
     // The first two exist only in new versions. The third is read only for a proxy class that is
-    // generated at run time, which a native image cannot do.
-    Set<String> exempt = Set.of("adapt", "writeAsynchronously", "finalize");
+    // generated at run time, which a native image cannot do. The fourth is not looked up in a
+    // native image, where conditions are evaluated on the scheduler.
+    Set<String> exempt =
+        Set.of("adapt", "writeAsynchronously", "finalize", "determineTargetScheduler");
 
     assertThat(
             namesPassedTo(
