@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -77,6 +78,12 @@ class VanishedHostSimulationTest {
       return this;
     }
 
+    Member acquireReadLock() {
+      client.readWriteLock("job").readLock().acquireAsync().thenAccept(leases::add);
+      network.advance(STEP);
+      return this;
+    }
+
     void vanish() {
       network.partition(host, server);
     }
@@ -125,6 +132,33 @@ class VanishedHostSimulationTest {
     lost.forEach(Member::vanish);
 
     assertThat(until(living)).isLessThan(LEASE_TIME.plusSeconds(1));
+  }
+
+  @Test
+  void vanishedReader_withQueuedWriters_costsOneLeaseTime() {
+    Member reader = new Member().acquireReadLock();
+    List<Member> writers = start(3, Kind.WRITE);
+    Member living = new Member().acquire(Kind.WRITE);
+    reader.vanish();
+    writers.forEach(Member::vanish);
+
+    assertThat(until(living)).isLessThan(LEASE_TIME.plusSeconds(1));
+  }
+
+  /** No waiter fits when the read lease expires, so the vanished writers stay in the queue. */
+  @Test
+  void vanishedReader_thatExpiresBesideALivingReader_costsOneMoreLeaseTimeForAllItsWriters() {
+    Member livingReader = new Member().acquireReadLock();
+    Member reader = new Member().acquireReadLock();
+    List<Member> writers = start(3, Kind.WRITE);
+    Member living = new Member().acquire(Kind.WRITE);
+    reader.vanish();
+    writers.forEach(Member::vanish);
+    network.advance(LEASE_TIME.plusSeconds(2));
+
+    livingReader.release();
+
+    assertThat(until(living)).isCloseTo(LEASE_TIME, Duration.ofSeconds(1));
   }
 
   @ParameterizedTest
