@@ -115,11 +115,12 @@ record Trouble(Form form, List<Integer> masters, List<Want> wants, long nanos) i
   }
 
   /**
-   * Returns whether healthy clients must not time out. One server would then grant the next queued
-   * reader or permit of the client in trouble: see "Not covered" in
-   * docs/contributing/simulation.md.
+   * Returns whether the first waiter must keep its place in the queue: it must neither time out,
+   * nor be overtaken by a client whose clock runs faster. Otherwise one server would admit the
+   * readers or permits behind that waiter, and the client in trouble could get a second turn.
+   * docs/contributing/protocol.md explains this limit under "Waiting".
    */
-  boolean needsPatientClients(Schedule schedule) {
+  boolean needsStableQueue(Schedule schedule) {
     boolean isShared = wants.stream().anyMatch(want -> !want.kind().isExclusive());
     return isShared && !form.isOfSide() && !schedule.kind().isQuorumKind();
   }

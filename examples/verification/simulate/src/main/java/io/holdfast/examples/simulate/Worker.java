@@ -144,7 +144,7 @@ final class Worker {
     // The same for all calls, because a client in trouble would soon be left with only long ones.
     List<Duration> waitTimes =
         List.of(Duration.ofHours(1), world.schedule().leaseTime(), Duration.ZERO);
-    int choices = trouble.needsPatientClients(world.schedule()) ? 1 : 2;
+    int choices = trouble.needsStableQueue(world.schedule()) ? 1 : 2;
     Duration waitTime = waitTimes.get(random.nextInt(isAffected ? 3 : choices));
     nextCall = () -> keepAsking(trouble, isAffected, waitTime);
     holdsLong = isAffected && random.nextInt(4) == 0;
