@@ -23,7 +23,7 @@ if wasHeld and redis.call('EXISTS', key .. ':queue') == 0 then
 end
 
 -- @include common/queue.lua: lockAt
--- @include common/shared-queue.lua: WAITER, serveWaiters
+-- @include common/shared-queue.lua: WAITER, isOverdue, serveWaiters
 local lock = lockAt(key, counter, seesSubscribers)
 local held = heldPermits(key)
 
@@ -35,8 +35,9 @@ end
 
 -- Case 3: this value has stopped waiting, or has lost its permits. It may have blocked the waiters behind it.
 local _, _, wait, permits, capacity = string.match(waiter, WAITER)
+local hasExpired = isOverdue(lock, held)
 if wait ~= '0' then
   redis.call('ZREM', lock.queue, waiter)
 end
-serveWaiters(lock, held, now)
+serveWaiters(lock, held, now, nil, hasExpired)
 return held + permits > tonumber(capacity) and NOT_OWNER or GONE

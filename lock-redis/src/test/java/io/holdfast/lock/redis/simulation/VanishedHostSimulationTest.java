@@ -16,6 +16,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -134,6 +135,27 @@ class VanishedHostSimulationTest {
     assertThat(until(living)).isLessThan(LEASE_TIME.plusSeconds(1));
   }
 
+  /** One waiter gives up in each millisecond, so one is the first to find the lease expired. */
+  @ParameterizedTest
+  @EnumSource(names = {"MUTEX", "WRITE", "PERMIT"})
+  void waiter_thatGivesUpAsTheLeaseExpires_grantsNoLeaseToAVanishedWaiter(Kind kind) {
+    List<Member> lost = start(2, kind);
+    Member living = new Member().acquire(kind);
+    List<CompletableFuture<Lease>> impatient =
+        IntStream.range(0, 50)
+            .mapToObj(i -> kind.of(new Member().client).acquireAsync().toCompletableFuture())
+            .toList();
+    lost.forEach(Member::vanish);
+    network.advance(LEASE_TIME.minus(STEP.multipliedBy(3)));
+
+    for (CompletableFuture<Lease> waiter : impatient) {
+      waiter.cancel(true);
+      network.advance(Duration.ofMillis(1));
+    }
+
+    assertThat(until(living)).isLessThan(Duration.ofSeconds(1));
+  }
+
   @Test
   void vanishedReader_withQueuedWriters_costsOneLeaseTime() {
     Member reader = new Member().acquireReadLock();
@@ -147,7 +169,7 @@ class VanishedHostSimulationTest {
 
   /** No waiter fits when the read lease expires, so the vanished writers stay in the queue. */
   @Test
-  void vanishedReader_thatExpiresBesideALivingReader_costsOneMoreLeaseTimeForAllItsWriters() {
+  void vanishedReader_thatExpiresBesideALivingReader_costsOneMoreLeaseTimeForAllWriters() {
     Member livingReader = new Member().acquireReadLock();
     Member reader = new Member().acquireReadLock();
     List<Member> writers = start(3, Kind.WRITE);
