@@ -35,7 +35,8 @@ end
 
 -- Case 3: this value has stopped waiting, or has lost its permits. It may have blocked the waiters behind it.
 local _, _, wait, permits, capacity = string.match(waiter, WAITER)
-local hasExpired = isOverdue(lock, held)
+-- A waiter can be the first to find a lease expired. A holder that releases too late shows that it has not vanished.
+local hasExpired = isOverdue(lock, held) and redis.call('ZSCORE', lock.queue, waiter)
 if wait ~= '0' then
   redis.call('ZREM', lock.queue, waiter)
 end

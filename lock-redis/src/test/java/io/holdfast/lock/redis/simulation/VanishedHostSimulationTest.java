@@ -52,6 +52,7 @@ class VanishedHostSimulationTest {
 
   private final VirtualNetwork network = new VirtualNetwork(1);
   private final VirtualHost server = network.host("redis");
+  private final VirtualRedis redis = VirtualRedis.start(network, server);
   private final List<Member> members = new ArrayList<>();
 
   /** A service instance that acquires the lock once, and notes its leases. */
@@ -105,7 +106,6 @@ class VanishedHostSimulationTest {
   }
 
   VanishedHostSimulationTest() {
-    VirtualRedis.start(network, server);
     network.delay(Duration.ofMillis(1), Duration.ofMillis(5));
   }
 
@@ -154,6 +154,21 @@ class VanishedHostSimulationTest {
     }
 
     assertThat(until(living)).isLessThan(Duration.ofSeconds(1));
+  }
+
+  /** The release shows that the holder has not vanished, so the queue need not be emptied. */
+  @Test
+  void holder_thatReleasesADeletedLock_keepsTheOrderOfTheWaiters() {
+    Member holder = new Member().acquire(Kind.WRITE);
+    Member firstReader = new Member().acquireReadLock();
+    Member writer = new Member().acquire(Kind.WRITE);
+    new Member().acquireReadLock();
+    writer.vanish(); // So it could not regain its position in time.
+    assertThat(redis.ask("DEL", "holdfast:{job}:rw")).contains("1");
+
+    holder.release();
+
+    assertThat(members.stream().filter(Member::isHolder)).containsExactly(firstReader);
   }
 
   @Test
