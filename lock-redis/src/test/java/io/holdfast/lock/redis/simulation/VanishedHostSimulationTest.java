@@ -164,7 +164,7 @@ class VanishedHostSimulationTest {
     Member writer = new Member().acquire(Kind.WRITE);
     new Member().acquireReadLock();
     writer.vanish(); // So it could not regain its position in time.
-    assertThat(redis.ask("DEL", "holdfast:{job}:rw")).contains("1");
+    assertThat(redis.execute("DEL", "holdfast:{job}:rw")).contains("1");
 
     holder.release();
 
