@@ -125,7 +125,8 @@ class ReadmeIT {
     for (String file : List.of("pom.xml", "build.gradle.kts")) {
       Document build = Document.named("examples/small-service/" + file);
       assertThat(build.find(VERSION)).as(file).containsOnly(revision);
-      assertThat(build.find(BOOT)).as(file).hasSize(1).isEqualTo(parent.find(BOOT));
+      Pattern boot = file.equals("pom.xml") ? BOOT : Pattern.compile("<boot.gradle.version>(.+)<");
+      assertThat(build.find(BOOT)).as(file).hasSize(1).isEqualTo(parent.find(boot));
     }
   }
 
