@@ -15,9 +15,11 @@ import io.holdfast.lock.spring.coroutines.SuspendingAccounts;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
+import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
@@ -76,6 +78,16 @@ public abstract class ConcurrentCallsContract extends LockFixture {
 
   /** The number of commits and rollbacks in progress. */
   private final AtomicInteger completing = new AtomicInteger();
+
+  /** The account of each write of the current transaction that has not returned. */
+  private final Queue<Integer> pendingWrites = new ConcurrentLinkedQueue<>();
+
+  /**
+   * The accounts for which a transaction has cancelled a write, and has committed nevertheless. The
+   * next read of that transaction can overtake the write, as docs/async.md warns under
+   * "Cancellation". So these accounts may lose an update.
+   */
+  private final Set<Integer> unprotectedAccounts = ConcurrentHashMap.newKeySet();
 
   /** Cancels a call during the next BEGIN, if it is set. */
   private final AtomicReference<Runnable> cancelAtBegin = new AtomicReference<>();
@@ -175,6 +187,7 @@ public abstract class ConcurrentCallsContract extends LockFixture {
      */
     @Override
     public void afterBegin(TransactionExecution transaction, Throwable failure) {
+      pendingWrites.clear();
       if (!transaction.getTransactionName().isEmpty()) {
         step();
       }
@@ -183,6 +196,7 @@ public abstract class ConcurrentCallsContract extends LockFixture {
     @Override
     public void beforeCommit(TransactionExecution transaction) {
       completing.incrementAndGet();
+      unprotectedAccounts.addAll(pendingWrites);
       step();
     }
 
@@ -232,8 +246,14 @@ public abstract class ConcurrentCallsContract extends LockFixture {
   private Mono<Integer> deposit(int account) {
     return read(account)
         .doOnNext(balance -> step())
-        .flatMap(balance -> write(account, balance + 1).thenReturn(balance + 1))
+        .flatMap(balance -> trackedWrite(account, balance + 1).thenReturn(balance + 1))
         .doOnNext(balance -> step());
+  }
+
+  private Mono<Void> trackedWrite(int account, int balance) {
+    return write(account, balance)
+        .doFirst(() -> pendingWrites.add(account))
+        .doOnTerminate(() -> pendingWrites.remove(account));
   }
 
   private long calls() {
@@ -414,9 +434,11 @@ public abstract class ConcurrentCallsContract extends LockFixture {
       assertFreeWithinASecond(replay);
       awaitTheEnd();
       for (int account = id; account < id + RandomCalls.ACCOUNTS; account++) {
-        int count = writeCount(account);
-        assertThat(read(account).block()).as(replay).isEqualTo(count);
-        writes += count;
+        if (!unprotectedAccounts.contains(account)) {
+          int count = writeCount(account);
+          assertThat(read(account).block()).as(replay).isEqualTo(count);
+          writes += count;
+        }
       }
     }
     assertThat(PROGRAMS == 1 || writes > PROGRAMS).as("the programs commit updates").isTrue();
