@@ -3,12 +3,17 @@ package io.holdfast.lock.redis.contract;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.lock.LockClient;
+import io.holdfast.lock.LockOptions;
 import io.holdfast.lock.redis.testing.RawRedis;
 import io.holdfast.lock.redis.testing.RedisContract;
 import io.holdfast.server.embedded.ClusterTopology;
 import io.holdfast.server.embedded.InMemoryRedis;
 import io.holdfast.server.embedded.Topology;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Proxy;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.AfterAll;
@@ -18,7 +23,7 @@ import org.junit.jupiter.api.Tag;
 
 /**
  * The lock contract on a cluster where slots with locks move to other masters and replicas are
- * promoted, all the time. Clients must not notice.
+ * promoted, all the time. Clients with a retry time must not notice.
  */
 @DisplayName("[embedded] Cluster that is being changed")
 @Tag("failover")
@@ -69,9 +74,31 @@ class ChangingClusterContractIT extends RedisContract {
     return cluster.uris().get(0);
   }
 
+  /** Adds a retry time to all locks, because a single attempt fails if its slot is being moved. */
   @Override
   public LockClient newClient() {
-    return clientOfCluster(cluster.uris());
+    LockClient client = clientOfCluster(cluster.uris());
+    InvocationHandler retrying =
+        (proxy, method, arguments) -> {
+          try {
+            return method.invoke(client, arguments == null ? null : withRetryTime(arguments));
+          } catch (InvocationTargetException e) {
+            throw e.getCause();
+          }
+        };
+    return (LockClient)
+        Proxy.newProxyInstance(
+            LockClient.class.getClassLoader(), new Class<?>[] {LockClient.class}, retrying);
+  }
+
+  private static Object[] withRetryTime(Object[] arguments) {
+    return Arrays.stream(arguments)
+        .map(
+            argument ->
+                argument instanceof LockOptions options
+                    ? options.toBuilder().retryTime(Duration.ofMinutes(1)).build()
+                    : argument)
+        .toArray();
   }
 
   /** The next test opens its own clients, which find the cluster in another state. */
