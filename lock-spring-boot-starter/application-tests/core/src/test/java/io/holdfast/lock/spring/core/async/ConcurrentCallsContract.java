@@ -59,6 +59,8 @@ public abstract class ConcurrentCallsContract extends LockFixture {
     COROUTINES
   }
 
+  private record Write(int account, int balance) {}
+
   /** The application. */
   @EnableTransactionManagement(proxyTargetClass = true)
   @ImportAutoConfiguration({LockAutoConfiguration.class, LockAnnotationAutoConfiguration.class})
@@ -79,13 +81,15 @@ public abstract class ConcurrentCallsContract extends LockFixture {
   /** The number of commits and rollbacks in progress. */
   private final AtomicInteger completing = new AtomicInteger();
 
-  /** The account of each write of the current transaction that has not returned. */
-  private final Queue<Integer> pendingWrites = new ConcurrentLinkedQueue<>();
+  /** The writes of the current transaction that have not returned. */
+  private final Queue<Write> pendingWrites = new ConcurrentLinkedQueue<>();
+
+  /** The writes that were still pending when another deposit wrote the same balance. */
+  private final Set<Write> overtakenWrites = ConcurrentHashMap.newKeySet();
 
   /**
-   * The accounts for which a transaction has cancelled a write, and has committed nevertheless. The
-   * next read of that transaction can overtake the write, as docs/async.md warns under
-   * "Cancellation". So these accounts may lose an update.
+   * The accounts for which a transaction has cancelled a write, overtaken it with its next read,
+   * and committed. docs/async.md warns under "Cancellation" that this can lose an update.
    */
   private final Set<Integer> unprotectedAccounts = ConcurrentHashMap.newKeySet();
 
@@ -196,7 +200,9 @@ public abstract class ConcurrentCallsContract extends LockFixture {
     @Override
     public void beforeCommit(TransactionExecution transaction) {
       completing.incrementAndGet();
-      unprotectedAccounts.addAll(pendingWrites);
+      pendingWrites.stream()
+          .filter(overtakenWrites::contains)
+          .forEach(write -> unprotectedAccounts.add(write.account()));
       step();
     }
 
@@ -251,9 +257,12 @@ public abstract class ConcurrentCallsContract extends LockFixture {
   }
 
   private Mono<Void> trackedWrite(int account, int balance) {
-    return write(account, balance)
-        .doFirst(() -> pendingWrites.add(account))
-        .doOnTerminate(() -> pendingWrites.remove(account));
+    Write write = new Write(account, balance);
+    if (pendingWrites.contains(write)) {
+      overtakenWrites.add(write);
+    }
+    pendingWrites.add(write);
+    return write(account, balance).doOnTerminate(() -> pendingWrites.remove(write));
   }
 
   private long calls() {
