@@ -558,6 +558,10 @@ public final class TwoInstancesFixture implements AutoCloseable {
     duringNextWork(
         () -> {
           masters.forEach(InMemoryRedis::reset);
+          if (masters.size() > 1) {
+            // A quorum's tokens are slightly ahead of its clocks. A real restart outlasts that.
+            masters.forEach(master -> master.advance(Duration.ofSeconds(1)));
+          }
           if (holder == first) {
             patiently().until(() -> losses(holder) > earlierLosses);
           }
