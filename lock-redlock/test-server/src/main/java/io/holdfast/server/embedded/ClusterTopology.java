@@ -57,6 +57,7 @@ public final class ClusterTopology implements AutoCloseable {
         nodes.add(startNode(nodeTimeout, files.recreate("node-" + i)));
       }
       ClusterTopology cluster = new ClusterTopology(nodes, files, nodeTimeout);
+      cluster.assignEpochs();
       cluster.assignSlots(masters);
       cluster.introduce();
       cluster.replicate(masters);
@@ -81,11 +82,20 @@ public final class ClusterTopology implements AutoCloseable {
         .start();
   }
 
+  /**
+   * Includes the future replicas, because all nodes meet as masters. Of two masters with the same
+   * epoch, one takes a higher epoch later, and to a client that can look like a failover.
+   */
+  private void assignEpochs() {
+    for (int i = 0; i < nodes.size(); i++) {
+      nodes.get(i).ask(CLUSTER, "SET-CONFIG-EPOCH", Integer.toString(i + 1));
+    }
+  }
+
   private void assignSlots(int masters) {
     for (int i = 0; i < masters; i++) {
       String first = Integer.toString(i * HashSlot.COUNT / masters);
       String last = Integer.toString((i + 1) * HashSlot.COUNT / masters - 1);
-      nodes.get(i).ask(CLUSTER, "SET-CONFIG-EPOCH", Integer.toString(i + 1));
       nodes.get(i).ask(CLUSTER, "ADDSLOTSRANGE", first, last);
     }
   }

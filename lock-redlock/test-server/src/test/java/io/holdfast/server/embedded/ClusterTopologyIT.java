@@ -41,6 +41,13 @@ class ClusterTopologyIT {
   }
 
   @Test
+  void cluster_startsWithOneEpochForEachNode() {
+    assertThat(cluster.nodes())
+        .extracting(node -> command(node, "CLUSTER", "INFO"))
+        .allMatch(info -> info.contains("cluster_current_epoch:6\r\n"));
+  }
+
+  @Test
   void master_crashes_replicaTakesOver_andFormerMasterBecomesReplica() {
     InMemoryRedis former = cluster.masterOf(KEY);
     InMemoryRedis replica = cluster.replicasOf(former).get(0);

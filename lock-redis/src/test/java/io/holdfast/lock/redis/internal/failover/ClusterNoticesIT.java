@@ -25,12 +25,10 @@ import io.lettuce.core.cluster.SlotHash;
 import io.lettuce.core.cluster.api.StatefulRedisClusterConnection;
 import java.time.Duration;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
@@ -90,7 +88,6 @@ class ClusterNoticesIT {
 
   @Test
   void failover_isReportedOnce_althoughTheOldMasterDeniesIt() {
-    inTime().until(this::areEpochsSettled);
     StatefulRedisClusterConnection<String, String> connection = client.connect();
     TopologyRefresher topology = new TopologyRefresher(client, connection);
     topology.onChanged(reports::incrementAndGet);
@@ -106,22 +103,6 @@ class ClusterNoticesIT {
     assertThat(
             connection.getPartitions().getMasterBySlot(SlotHash.getSlot("job")).getUri().getPort())
         .isEqualTo(replica.port());
-  }
-
-  /** A master of a new cluster may still take a higher epoch, which looks like another failover. */
-  private boolean areEpochsSettled() {
-    Set<String> epochs = epochsOfMasters(master);
-    return epochs.size() == 3
-        && nodes.nodes().stream().allMatch(node -> epochsOfMasters(node).equals(epochs));
-  }
-
-  private static Set<String> epochsOfMasters(InMemoryRedis node) {
-    return RawRedis.at(node.port())
-        .command("CLUSTER", "NODES")
-        .lines()
-        .filter(line -> line.contains("master"))
-        .map(line -> line.split(" ", -1)[6])
-        .collect(Collectors.toSet());
   }
 
   private static void searchUntil(TopologyRefresher topology, Callable<Boolean> condition) {
