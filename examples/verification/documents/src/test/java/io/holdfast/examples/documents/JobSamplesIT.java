@@ -1,9 +1,9 @@
 package io.holdfast.examples.documents;
 
-import static io.holdfast.examples.documents.TwoInstancesFixture.losses;
 import static io.holdfast.examples.documents.TwoInstancesFixture.patiently;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.holdfast.examples.documents.TwoInstancesFixture.Event;
 import io.holdfast.examples.documents.TwoInstancesFixture.Work;
@@ -13,6 +13,7 @@ import io.holdfast.lock.fencing.StaleFencingTokenException;
 import io.holdfast.lock.spring.CurrentJob;
 import io.holdfast.lock.spring.DistributedJob;
 import io.holdfast.lock.spring.DistributedLock;
+import io.holdfast.lock.spring.LockAssert;
 import io.holdfast.lock.spring.OnFailure;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.io.Serial;
@@ -267,8 +268,11 @@ class JobSamplesIT {
     nightAfter(yesterday, instance);
   }
 
-  private void awaitLoss() {
-    patiently().until(() -> losses(instances.first()) > 0);
+  /** Waits until the run on this thread has lost its lease. */
+  private static void awaitLoss() {
+    patiently()
+        .pollInSameThread()
+        .until(() -> catchThrowable(LockAssert::assertHeld) instanceof LeaseLostException);
   }
 
   private LocalDate billedDay() {
@@ -439,7 +443,7 @@ class JobSamplesIT {
   @Test
   void runThatOutlastsMaxHold_withTheExclusions_completesOnce() {
     start(WithRetries.class);
-    instances.duringNextWork(this::awaitLoss);
+    instances.duringNextWork(JobSamplesIT::awaitLoss);
 
     assertThatThrownBy(() -> lastNight(instances.first())).isInstanceOf(LeaseLostException.class);
 
@@ -449,11 +453,12 @@ class JobSamplesIT {
   @Test
   void runThatOutlastsMaxHold_withoutTheExclusions_completesAgain() {
     start(WithAllRetries.class);
-    instances.duringNextWork(this::awaitLoss);
+    instances.duringNextWork(JobSamplesIT::awaitLoss);
 
     lastNight(instances.first());
 
-    assertThat(instances.commits()).isGreaterThan(1);
+    // If the retry overtakes the release of the lost lease, a follow-up call repeats the run.
+    patiently().untilAsserted(() -> assertThat(instances.commits()).isGreaterThan(1));
   }
 
   @Test

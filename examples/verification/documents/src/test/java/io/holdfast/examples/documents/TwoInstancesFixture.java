@@ -571,7 +571,7 @@ public final class TwoInstancesFixture implements AutoCloseable {
   }
 
   /** Returns how many losses the instance has noticed. */
-  static double losses(ApplicationContext instance) {
+  private static double losses(ApplicationContext instance) {
     return meters(instance).find("holdfast.lock.lost").counters().stream()
         .mapToDouble(Counter::count)
         .sum();
