@@ -1,5 +1,6 @@
 package io.holdfast.lock.spring.core.connection;
 
+import static java.lang.Thread.State.RUNNABLE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -153,7 +154,17 @@ class MovingTest extends LockFixture {
   @Test
   void shutdown_releasesThePreviousHalf() {
     toNewServer(OLD_PREFIX, oldUri())
-        .run(context -> context.getBean(LockClient.class).election("feed").campaign(term -> {}));
+        .run(
+            context -> {
+              CompletableFuture<Thread> elected = new CompletableFuture<>();
+              context
+                  .getBean(LockClient.class)
+                  .election("feed")
+                  .campaign(term -> elected.complete(Thread.currentThread()));
+              // The shutdown leaves a term to expire if its callback is still running.
+              await().until(() -> elected.isDone() && elected.join().getState() != RUNNABLE);
+              assertThat(rival().election("feed").leader()).isPresent();
+            });
 
     assertThat(rival().election("feed").leader()).isEmpty();
   }

@@ -123,7 +123,8 @@ class RestartTest extends LockFixture {
               try (Candidacy candidacy = election.campaign(new Recorder())) {
                 Awaitility.await().until(() -> seen.stream().anyMatch(Optional::isPresent));
                 assertThat(election.leader()).isPresent();
-                assertThat(candidacy.term()).isPresent();
+                // The observer may learn of the term before the candidate does.
+                Awaitility.await().until(() -> candidacy.term().isPresent());
               }
               observation.close();
             });
