@@ -10,8 +10,8 @@ record Folder(Path path) {
   /** Writes its process id into {@code pid}, and ends only by a signal or with the folder. */
   static final String ENDLESS = "echo $$ > pid; while [ -e pid ]; do sleep 0.1; done";
 
-  /** Waits until the test creates {@code proceed}. */
-  static final String AWAIT_TEST = "while [ -e pid ] && [ ! -e proceed ]; do sleep 0.1; done";
+  /** Waits until the test creates {@code proceed} or deletes the folder. */
+  static final String AWAIT_TEST = "while [ -d \"$PWD\" ] && [ ! -e proceed ]; do sleep 0.1; done";
 
   void write(String file, String text) throws IOException {
     Files.writeString(path.resolve(file), text);
