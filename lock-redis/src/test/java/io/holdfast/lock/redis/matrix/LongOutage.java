@@ -20,6 +20,7 @@ import io.holdfast.lock.redis.testing.TcpLink.Failure;
 import io.holdfast.server.testing.RealRedis;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -40,8 +41,9 @@ import javax.management.ObjectName;
  * A long outage of one server, in each way in which a server can be away. All ways run at the same
  * time, each with servers and a client of its own, while calls of every kind arrive.
  *
- * <p>The resources are measured after a tenth of the outage, but at least six seconds, and at the
- * end. {@code -Doutage.seconds=600} sets the length of the outage, and the log has the figures.
+ * <p>The resources are measured at the end, and once before: after a tenth of the outage, but at
+ * least six seconds, and when the number of attempts to connect has stopped rising. The log has the
+ * figures, and {@code -Doutage.seconds=600} sets the length of the outage.
  */
 public final class LongOutage implements AutoCloseable {
 
@@ -115,14 +117,17 @@ public final class LongOutage implements AutoCloseable {
     await().pollDelay(first).forever().until(() -> true);
     // On a busy machine, a client needs longer until it stops sending requests.
     inTime().until(() -> services.stream().allMatch(Service::hasStoppedSending));
+    Duration earlyAt = first.plus(awaitEndOfCurrentAttempts());
     Resources early = Resources.measure();
-    await().pollDelay(length.minus(first)).forever().until(() -> true);
+    // Not later than needed: after a minute, a client drops a silent connection with its requests.
+    Duration lateAt = Collections.max(List.of(length, earlyAt.plus(SHORT)));
+    await().pollDelay(lateAt.minus(earlyAt)).forever().until(() -> true);
     Resources late = Resources.measure();
     for (Service service : services) {
       service.endOutage();
     }
     callers.shutdown();
-    System.out.println("After " + first + ": " + early + "; after " + length + ": " + late);
+    System.out.println("After " + earlyAt + ": " + early + "; after " + lateAt + ": " + late);
 
     // The margins are for requests in flight, pings, and for overlapping attempts to connect.
     assertThat(late.requests).as("requests kept").isLessThanOrEqualTo(early.requests + 100);
@@ -131,6 +136,22 @@ public final class LongOutage implements AutoCloseable {
     for (Service service : services) {
       service.assertUnharmed();
     }
+  }
+
+  /**
+   * Waits for the attempts to connect through an application's client, which each block threads of
+   * their own. Attempts overlap, so their number rises until the first ones have timed out.
+   *
+   * @return the time that it has waited, in whole seconds
+   */
+  private static Duration awaitEndOfCurrentAttempts() {
+    long start = System.nanoTime();
+    List<Thread> attempts =
+        Thread.getAllStackTraces().keySet().stream()
+            .filter(thread -> thread.getName().equals("lock-connect"))
+            .toList();
+    inTime().until(() -> attempts.stream().noneMatch(Thread::isAlive));
+    return Duration.ofNanos(System.nanoTime() - start).truncatedTo(ChronoUnit.SECONDS);
   }
 
   @Override
