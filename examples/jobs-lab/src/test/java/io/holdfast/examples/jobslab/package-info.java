@@ -1,4 +1,0 @@
-@NullMarked
-package io.holdfast.examples.jobslab;
-
-import org.jspecify.annotations.NullMarked;

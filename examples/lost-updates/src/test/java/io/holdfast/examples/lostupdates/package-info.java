@@ -1,4 +1,0 @@
-@NullMarked
-package io.holdfast.examples.lostupdates;
-
-import org.jspecify.annotations.NullMarked;
