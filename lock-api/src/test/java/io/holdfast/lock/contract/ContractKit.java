@@ -21,7 +21,6 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 
@@ -63,11 +62,6 @@ public abstract class ContractKit {
   final ExecutorService threads = Executors.newCachedThreadPool();
   private final List<LockClient> reusedClients = new ArrayList<>();
   private final List<LockClient> ownClients = new ArrayList<>();
-
-  @BeforeAll
-  static void allowForABusyMachine() {
-    RealTime.allowForABusyMachine();
-  }
 
   /**
    * Returns a builder for tests that do not test the wait time. The default wait time is too short

@@ -13,7 +13,6 @@ import io.holdfast.lock.LockTimeoutException;
 import io.holdfast.lock.ReleaseResult;
 import io.holdfast.lock.spi.AcquireReply.Granted;
 import io.holdfast.lock.spi.ReleaseReply;
-import io.holdfast.lock.testkit.BusyMachine;
 import io.holdfast.lock.testkit.MemoryBackend;
 import java.time.Duration;
 import java.util.List;
@@ -22,10 +21,8 @@ import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.Future;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Blocking calls on threads that must not, or cannot, simply wait. */
-@ExtendWith(BusyMachine.class)
 class CallingThreadTest {
 
   private final SystemRuntime runtime = SystemRuntime.start("test");

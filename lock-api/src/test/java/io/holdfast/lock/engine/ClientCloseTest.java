@@ -12,7 +12,6 @@ import io.holdfast.lock.spi.BackendException;
 import io.holdfast.lock.spi.LockBackend;
 import io.holdfast.lock.spi.ReleaseReply;
 import io.holdfast.lock.spi.RenewalReply;
-import io.holdfast.lock.testkit.BusyMachine;
 import io.holdfast.lock.testkit.MemoryBackend;
 import io.holdfast.lock.testkit.VirtualRuntime;
 import java.lang.reflect.InvocationHandler;
@@ -28,10 +27,8 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Closing a client releases every lock that it can. */
-@ExtendWith(BusyMachine.class)
 class ClientCloseTest {
 
   private final VirtualRuntime runtime = new VirtualRuntime();

@@ -13,7 +13,6 @@ import io.holdfast.lock.LockOptions;
 import io.holdfast.lock.LossReason;
 import io.holdfast.lock.ReleaseResult;
 import io.holdfast.lock.spi.TimeSource;
-import io.holdfast.lock.testkit.BusyMachine;
 import io.holdfast.lock.testkit.ExpectedErrors;
 import io.holdfast.lock.testkit.MemoryBackend;
 import java.time.Duration;
@@ -27,9 +26,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 
-@ExtendWith(BusyMachine.class)
 class SystemRuntimeTest {
 
   private final SystemRuntime runtime = SystemRuntime.start("test");

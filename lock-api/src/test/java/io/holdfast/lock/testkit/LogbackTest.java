@@ -37,7 +37,6 @@ class LogbackTest {
       synchronized (slf4j) {
         state.setInt(null, INITIALIZING);
         test.start();
-        RealTime.allowForABusyMachine();
         await().until(() -> context.isDone() || test.getState() == Thread.State.BLOCKED);
         state.setInt(null, UNINITIALIZED);
       }

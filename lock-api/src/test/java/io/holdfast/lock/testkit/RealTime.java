@@ -29,11 +29,6 @@ public final class RealTime {
 
   private RealTime() {}
 
-  /** Raises Awaitility's limit. It only ends a test that hangs, so no fact may depend on it. */
-  public static void allowForABusyMachine() {
-    Awaitility.setDefaultTimeout(Duration.ofMinutes(1));
-  }
-
   /** Waits until renewals have moved the deadline of each lease. Fails if one is lost instead. */
   public static void awaitRenewal(Lease... leases) {
     Duration longest = Duration.ZERO;

@@ -22,7 +22,6 @@ public abstract class WarmUp implements BeforeAllCallback {
 
   @Override
   public final void beforeAll(ExtensionContext context) throws Exception {
-    RealTime.allowForABusyMachine();
     synchronized (DONE) {
       if (DONE.add(getClass())) {
         useAClient();

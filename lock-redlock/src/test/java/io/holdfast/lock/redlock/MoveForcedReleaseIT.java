@@ -50,7 +50,6 @@ class MoveForcedReleaseIT {
   @EnumSource(names = {"MUTEX", "READ_WRITE", "SEMAPHORE"})
   void forceRelease_oldClientWaitsBehindAMovingHolder_endsOnlyThatHolder(LockType type)
       throws InterruptedException {
-    RealTime.allowForABusyMachine();
     try (InMemoryRedis from = InMemoryRedis.start();
         InMemoryRedis to = InMemoryRedis.start();
         LockClient old = redis(from, "old").connect();

@@ -12,7 +12,6 @@ import io.holdfast.lock.redis.RedisLocks;
 import io.holdfast.lock.redis.testing.RawRedis;
 import io.holdfast.lock.redis.testing.RedisContract;
 import io.holdfast.lock.spi.LockKind.Family;
-import io.holdfast.lock.testkit.RealTime;
 import io.holdfast.server.embedded.ClusterTopology;
 import io.holdfast.server.embedded.InMemoryRedis;
 import io.holdfast.server.embedded.Topology;
@@ -23,7 +22,6 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -49,11 +47,6 @@ class MoveOutageIT {
     FROZEN,
     FULL,
     QUARANTINE
-  }
-
-  @BeforeAll
-  static void bePatient() {
-    RealTime.allowForABusyMachine();
   }
 
   @AfterEach

@@ -7,12 +7,9 @@ import static org.awaitility.Awaitility.await;
 import io.holdfast.lock.Lease;
 import io.holdfast.lock.LockOptions;
 import io.holdfast.lock.engine.EngineFixture;
-import io.holdfast.lock.testkit.BusyMachine;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 
-@ExtendWith(BusyMachine.class)
 class OwnerThreadTest {
 
   private final Thread holder = new Thread(() -> {}, "holder");

@@ -18,7 +18,6 @@ import io.holdfast.lock.testkit.ExpectedErrors;
 import io.holdfast.lock.testkit.LeaderWork;
 import io.holdfast.lock.testkit.Logback;
 import io.holdfast.lock.testkit.MemoryBackend;
-import io.holdfast.lock.testkit.RealTime;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
@@ -68,7 +67,6 @@ class CandidateMonitorTest {
 
   @BeforeEach
   void collect() {
-    RealTime.allowForABusyMachine();
     Logback.context().addTurboFilter(collector);
   }
 

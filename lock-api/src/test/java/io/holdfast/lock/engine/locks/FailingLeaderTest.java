@@ -13,7 +13,6 @@ import io.holdfast.lock.engine.EngineFixture;
 import io.holdfast.lock.engine.SystemRuntime;
 import io.holdfast.lock.testkit.Logback;
 import io.holdfast.lock.testkit.MemoryBackend;
-import io.holdfast.lock.testkit.RealTime;
 import java.time.Duration;
 import java.util.List;
 import java.util.UUID;
@@ -80,7 +79,6 @@ class FailingLeaderTest {
   @Test
   @Tag("ci")
   void lead_workFailsAgain_isLoggedInOneLineWithTheException() {
-    RealTime.allowForABusyMachine();
     try (SystemRuntime clock = SystemRuntime.start("store");
         LockClient client =
             DefaultLockClient.create(

@@ -66,7 +66,6 @@ abstract class StopFixture {
 
   @BeforeEach
   void collectWarnings() {
-    RealTime.allowForABusyMachine();
     loggers.addTurboFilter(collector);
   }
 

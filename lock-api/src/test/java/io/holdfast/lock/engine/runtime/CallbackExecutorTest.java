@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.holdfast.lock.engine.SystemRuntime;
-import io.holdfast.lock.testkit.BusyMachine;
 import io.holdfast.lock.testkit.VirtualRuntime;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -25,10 +24,8 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Uses real threads and virtual time. */
-@ExtendWith(BusyMachine.class)
 class CallbackExecutorTest {
 
   private final VirtualRuntime runtime = new VirtualRuntime();

@@ -3,7 +3,6 @@ package io.holdfast.server.embedded;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.holdfast.server.testing.BusyMachine;
 import io.holdfast.server.testing.FreePort;
 import io.holdfast.server.testing.RespClient;
 import io.holdfast.server.testing.ServerProcess;
@@ -18,11 +17,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Paths in a configuration may contain any character and are relative to {@code dir}. */
-@ExtendWith(BusyMachine.class)
 @Tag("ci")
 class ConfiguredPathsIT {
 

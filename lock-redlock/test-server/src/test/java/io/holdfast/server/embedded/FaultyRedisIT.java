@@ -8,7 +8,6 @@ import io.holdfast.server.faults.Fault;
 import io.holdfast.server.faults.FaultScript;
 import io.holdfast.server.faults.LinkFault;
 import io.holdfast.server.faults.ServerFault;
-import io.holdfast.server.testing.BusyMachine;
 import io.holdfast.server.testing.RespClient;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -16,12 +15,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The effect of each fault on a client, over sockets. */
-@ExtendWith(BusyMachine.class)
 @Tag("ci")
 class FaultyRedisIT {
 

@@ -3,7 +3,6 @@ package io.holdfast.server.embedded;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.holdfast.server.testing.BusyMachine;
 import io.holdfast.server.testing.FreePort;
 import io.holdfast.server.testing.RespClient;
 import io.holdfast.server.testing.ServerProcess;
@@ -16,11 +15,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** How a server process exits, or keeps running, after SHUTDOWN or a signal. */
-@ExtendWith(BusyMachine.class)
 @Tag("ci")
 @DisabledOnOs(value = OS.WINDOWS, disabledReason = "needs signals")
 class ShutdownIT {

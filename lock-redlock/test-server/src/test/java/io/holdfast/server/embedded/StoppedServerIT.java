@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.holdfast.server.testing.BusyMachine;
 import io.holdfast.server.testing.RespClient;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -16,10 +15,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 
 /** No call on a stopped, closed or busy server blocks forever. */
-@ExtendWith(BusyMachine.class)
 @Tag("ci")
 class StoppedServerIT {
 

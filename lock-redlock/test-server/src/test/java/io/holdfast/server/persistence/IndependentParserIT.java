@@ -5,7 +5,6 @@ import static org.awaitility.Awaitility.await;
 
 import com.moilioncircle.redis.replicator.FileType;
 import io.holdfast.server.embedded.InMemoryRedis;
-import io.holdfast.server.testing.BusyMachine;
 import io.holdfast.server.testing.RespClient;
 import java.io.IOException;
 import java.io.InputStream;
@@ -17,11 +16,9 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Checks the server's files with an independent parser. */
-@ExtendWith(BusyMachine.class)
 @Tag("slow")
 class IndependentParserIT {
 

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.holdfast.server.embedded.InMemoryRedis;
-import io.holdfast.server.testing.BusyMachine;
 import io.holdfast.server.testing.RespClient;
 import java.io.IOException;
 import java.net.ServerSocket;
@@ -15,10 +14,8 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Replies of a replica while it loads its master's RDB. */
-@ExtendWith(BusyMachine.class)
 @Tag("ci")
 class LoadingReplicaIT {
 

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.holdfast.server.embedded.InMemoryRedis;
-import io.holdfast.server.testing.BusyMachine;
 import io.holdfast.server.testing.RealRedis;
 import io.holdfast.server.testing.RespClient;
 import org.junit.jupiter.api.AfterEach;
@@ -15,10 +14,8 @@ import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
-import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Endless scripts: the replies to other clients, and how the scripts are killed. */
-@ExtendWith(BusyMachine.class)
 @Tag("ci")
 class LongScriptIT {
 

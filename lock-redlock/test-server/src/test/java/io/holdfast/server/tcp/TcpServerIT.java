@@ -6,7 +6,6 @@ import static org.awaitility.Awaitility.await;
 
 import io.holdfast.server.host.Conversation;
 import io.holdfast.server.host.Service;
-import io.holdfast.server.testing.BusyMachine;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -18,11 +17,9 @@ import java.time.Duration;
 import java.util.Collections;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Behavior of clients and callers when the event loop fails. */
-@ExtendWith(BusyMachine.class)
 @Tag("ci")
 class TcpServerIT {
 

@@ -28,8 +28,6 @@ import java.util.function.BiConsumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
-import org.awaitility.Awaitility;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -43,11 +41,6 @@ import org.springframework.jdbc.datasource.embedded.EmbeddedDatabaseType;
 
 /** Follows the advice of docs/leaders.md. */
 class LeadersIT {
-
-  @BeforeAll
-  static void allowForABusyMachine() {
-    Awaitility.setDefaultTimeout(Duration.ofMinutes(1));
-  }
 
   private static class Feed {
     final BlockingQueue<BigDecimal> values = new LinkedBlockingQueue<>();

@@ -4,7 +4,6 @@ import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.awaitility.Awaitility.await;
 
-import io.holdfast.server.testing.BusyMachine;
 import java.time.Duration;
 import java.util.concurrent.Future;
 import org.junit.jupiter.api.AfterAll;
@@ -13,7 +12,6 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.redisson.api.RCountDownLatch;
 import org.redisson.api.RFencedLock;
 import org.redisson.api.RLock;
@@ -29,7 +27,6 @@ import org.redisson.client.codec.StringCodec;
 @DisplayName("[embedded] and [real]: Redisson's locks")
 @EnabledIf("io.holdfast.server.testing.RealRedis#isAvailable")
 @SuppressWarnings("LockNotBeforeTry") // The servers are closed after a failure.
-@ExtendWith(BusyMachine.class)
 @Tag("ci")
 class RedissonLocksIT {
 

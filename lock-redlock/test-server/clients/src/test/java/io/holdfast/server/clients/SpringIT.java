@@ -2,7 +2,6 @@ package io.holdfast.server.clients;
 
 import static org.awaitility.Awaitility.await;
 
-import io.holdfast.server.testing.BusyMachine;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -20,7 +19,6 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.springframework.cache.Cache;
 import org.springframework.data.domain.Range;
 import org.springframework.data.geo.Distance;
@@ -54,7 +52,6 @@ import org.springframework.session.data.redis.RedisIndexedSessionRepository;
 /** Repositories, templates and caches of Spring Data, and Spring Session. */
 @DisplayName("[embedded] and [real]: Spring")
 @EnabledIf("io.holdfast.server.testing.RealRedis#isAvailable")
-@ExtendWith(BusyMachine.class)
 @Tag("slow")
 class SpringIT {
 

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.holdfast.server.embedded.InMemoryRedis;
-import io.holdfast.server.testing.BusyMachine;
 import io.holdfast.server.testing.RealRedis;
 import io.holdfast.server.testing.RespClient;
 import java.io.IOException;
@@ -16,7 +15,6 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.condition.EnabledIf;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -24,7 +22,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Embedded and real servers load each other's append-only files with the same dataset. */
 @EnabledIf("io.holdfast.server.testing.RealRedis#isVersion70")
-@ExtendWith(BusyMachine.class)
 @Tag("slow")
 class AofInterchangeIT {
 

@@ -33,11 +33,6 @@ public abstract class LockFixture {
   private static InMemoryRedis redis;
   private static LockClient rival;
 
-  static {
-    // Also for the tests that only use static methods of this class.
-    Awaitility.setDefaultTimeout(Duration.ofSeconds(90));
-  }
-
   @BeforeAll
   static void startServer() {
     redis = InMemoryRedis.start();

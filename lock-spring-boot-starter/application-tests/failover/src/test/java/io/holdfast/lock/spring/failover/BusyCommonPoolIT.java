@@ -22,6 +22,7 @@ import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.Semaphore;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
@@ -89,7 +90,8 @@ class BusyCommonPoolIT {
   }
 
   public static void main(String[] args) throws InterruptedException {
-    RealTime.allowForABusyMachine();
+    // JUnit does not start this JVM, so AwaitilityDefaults does not apply.
+    Awaitility.setDefaultTimeout(Duration.ofMinutes(1));
     TlsCertificate certificate = TlsCertificate.selfSigned("localhost", "127.0.0.1");
     Semaphore blocker = new Semaphore(0);
     int poolSize = ForkJoinPool.getCommonPoolParallelism();
