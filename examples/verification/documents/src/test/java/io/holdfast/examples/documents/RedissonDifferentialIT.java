@@ -65,10 +65,12 @@ class RedissonDifferentialIT {
 
   private enum Difference {
     EXCEPTION("`unlock()` after a loss"),
-    INNER_UNLOCK_OF_A_LOST_LOCK("an inner `unlock()`, before the thread has seen the loss"),
+    INNER_UNLOCK_OF_A_LOST_LOCK(
+        "the `unlock()` of a nested call, after a loss that Holdfast has not yet reported to the"
+            + " thread"),
     NESTED_CALL_AFTER_A_LOSS("a nested call after the loss of a renewed lease"),
     SHORTER_LEASE("a nested call with a shorter lease time"),
-    INNER_UNLOCK("an inner `unlock()` within a fixed lease");
+    INNER_UNLOCK("the `unlock()` of a nested call, if the lock was taken with a lease time");
 
     final String row;
 
