@@ -70,6 +70,11 @@ class FencingSamplesIT {
     public void buyWithoutFencing(long id, int seats) {
       concerts.findById(id).orElseThrow().sell(seats);
     }
+
+    @DistributedLock(name = "concert", key = "#{#id}", fenced = true)
+    public void buyWithoutTransaction(long id, int seats) {
+      concerts.findById(id).orElseThrow().sell(seats);
+    }
   }
 
   static class Jpa {
@@ -165,6 +170,15 @@ class FencingSamplesIT {
         """);
 
     assertThat(seatsSold()).isOne();
+  }
+
+  @Test
+  void fencedPurchase_withoutTransactional_storesNothing() throws Exception {
+    instances.reset();
+
+    atAConcert(tickets -> tickets.buyWithoutTransaction(1, 1)).on(instances.first());
+
+    assertThat(seatsSold()).isZero();
   }
 
   @Test
