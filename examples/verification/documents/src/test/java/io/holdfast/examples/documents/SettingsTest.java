@@ -119,6 +119,16 @@ class SettingsTest {
     }
   }
 
+  @Test
+  void settingsToCopy_areComplete() {
+    assertThat(REFERENCE.code("yaml"))
+        .isNotEmpty()
+        .allSatisfy(
+            block ->
+                assertThat(flattened("", new Yaml().load(block)))
+                    .contains(PREFIX + ".key-prefix", PREFIX + ".fail-on-loss"));
+  }
+
   private static List<String> flattened(String path, Object value) {
     if (!(value instanceof Map<?, ?> map)) {
       return List.of(path);
