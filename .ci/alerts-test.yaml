@@ -30,6 +30,10 @@ tests:
         values: 1x70
       - series: holdfast_quorum_nodes{job="shop",instance="a",node="z",state="voting"}
         values: 1x70
+      - series: holdfast_job_runs_total{job="shop",instance="a",name="invoices",result="succeeded"}
+        values: 1+1x70
+      - series: holdfast_job_runs_total{job="shop",instance="a",name="invoices",result="failed"}
+        values: 0x70
     promql_expr_test:
       - expr: &everFired count_over_time(ALERTS{alertstate="firing"}[1d])
         eval_time: 70m
@@ -356,4 +360,45 @@ tests:
     promql_expr_test:
       - expr: *everFired
         eval_time: 34m
+        exp_samples: []
+
+  - name: a new job that fails in minute 90, and a deployment ten minutes later
+    interval: 1m
+    input_series:
+      - series: holdfast_job_runs_total{job="shop",instance="a",name="invoices",result="failed"}
+        values: 0x89 1x9 stale
+      - series: holdfast_job_runs_total{job="shop",instance="b",name="invoices",result="failed"}
+        values: _x100 0x60
+    promql_expr_test:
+      - expr: *everFired
+        eval_time: 89m
+        exp_samples: []
+      - expr: *firing
+        eval_time: 140m
+        exp_samples: &runFailed [{labels: '{alertname="JobRunFailed"}', value: 1}]
+      - expr: *firing
+        eval_time: 155m
+        exp_samples: []
+
+  - name: a run that loses its lease before the first scrape
+    interval: 1m
+    input_series:
+      - series: holdfast_job_runs_total{job="shop",instance="a",name="invoices",result="lease_lost"}
+        values: 1x70
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 50m
+        exp_samples: *runFailed
+      - expr: *firing
+        eval_time: 65m
+        exp_samples: []
+
+  - name: an old failure of a job, and a gap in the scrapes
+    interval: 1m
+    input_series:
+      - series: holdfast_job_runs_total{job="shop",instance="a",name="invoices",result="failed"}
+        values: 0 1x70 _x20 1x70
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 145m
         exp_samples: []

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.holdfast.lock.Lease;
 import io.holdfast.lock.LockClient;
 import io.holdfast.lock.LockOptions;
+import io.holdfast.lock.spring.DistributedJob;
 import io.holdfast.lock.spring.core.LockFixture;
 import io.holdfast.server.embedded.InMemoryRedis;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -27,6 +28,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.scheduling.annotation.EnableScheduling;
+import org.springframework.scheduling.annotation.Scheduled;
 import org.yaml.snakeyaml.Yaml;
 
 /** Every metric that docs/grafana queries is one that an application reports. */
@@ -49,9 +52,17 @@ class DashboardTest extends LockFixture {
   /** One line for each series, in the Prometheus text format. */
   private static List<String> series;
 
+  @EnableScheduling
+  static class Invoices {
+
+    @Scheduled(initialDelayString = "PT1H", fixedDelayString = "PT1H")
+    @DistributedJob(name = "invoices", maxHold = "1h")
+    public void create() {}
+  }
+
   @BeforeAll
   static void measure() {
-    List<String> scraped = new ArrayList<>(whileLocking(application()));
+    List<String> scraped = new ArrayList<>(whileLocking(application().withBean(Invoices.class)));
     try (InMemoryRedis b = InMemoryRedis.start();
         InMemoryRedis c = InMemoryRedis.start()) {
       scraped.addAll(
