@@ -3,7 +3,9 @@ package io.holdfast.lock.spring.core.autoconfigure;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.lock.LockClient;
+import io.holdfast.lock.spring.DistributedJob;
 import io.holdfast.lock.spring.DistributedLock;
+import io.holdfast.lock.spring.autoconfigure.LockProperties;
 import io.holdfast.lock.spring.core.LockFixture;
 import jakarta.annotation.PostConstruct;
 import org.junit.jupiter.api.Tag;
@@ -15,6 +17,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.test.context.support.TestPropertySourceUtils;
 
 /** Mistakes in properties and annotations that do not fail the start. */
@@ -27,6 +30,16 @@ class ConfigurationWarningTest extends LockFixture {
 
     @DistributedLock(name = "impatient", waitTime = "5")
     public void run() {}
+  }
+
+  static class HourInSeconds {
+
+    @DistributedLock(name = "long", maxHold = "3600")
+    public void run() {}
+
+    @Scheduled(cron = "-")
+    @DistributedJob(name = "nightly", maxHold = "7200")
+    public void runNightly() {}
   }
 
   /** Is called before its bean has a proxy. */
@@ -58,6 +71,24 @@ class ConfigurationWarningTest extends LockFixture {
   void durationWithoutUnit_ofAnAnnotation_isLogged(CapturedOutput output) {
     application().withBean(Impatient.class).run(context -> assertThat(context).hasNotFailed());
     assertThat(output).contains("Impatient.run: its waitTime '5' is in milliseconds. Write 5s");
+  }
+
+  @Test
+  void maxHoldWithoutUnit_ofAnySize_isLogged(CapturedOutput output) {
+    application()
+        .withPropertyValues("holdfast.lock.max-hold=3600")
+        .run(
+            context ->
+                assertThat(context.getBean(LockProperties.class).maxHold()).hasMillis(3_600));
+    assertThat(output).contains("holdfast.lock.max-hold=3600 is in milliseconds. Write 3600s");
+  }
+
+  @Test
+  void maxHoldWithoutUnit_ofAnAnnotation_isLogged(CapturedOutput output) {
+    application().withBean(HourInSeconds.class).run(context -> assertThat(context).hasNotFailed());
+    assertThat(output)
+        .contains("HourInSeconds.run: its maxHold '3600' is in milliseconds. Write 3600s")
+        .contains("HourInSeconds.runNightly: its maxHold '7200' is in milliseconds. Write 7200s");
   }
 
   @Test
