@@ -94,7 +94,8 @@ public final class ServerProcess implements AutoCloseable {
   /** Returns everything that the process has printed. */
   public String output() {
     try {
-      return Files.readString(log);
+      // The JVM names the options that it has found in a variable such as JAVA_TOOL_OPTIONS.
+      return Files.readString(log).replaceAll("(?m)^(NOTE: )?Picked up .*\\R", "");
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

@@ -58,7 +58,8 @@ class CompilerWarningsTest {
             .redirectOutput(output.toFile())
             .start();
     javac.waitFor();
-    return Files.readString(output);
+    // The JVM names the options that it has found in a variable such as JAVA_TOOL_OPTIONS.
+    return Files.readString(output).replaceAll("(?m)^Picked up .*\\R", "");
   }
 
   private static String jars(Path directory) throws Exception {
