@@ -20,6 +20,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.Future;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Blocking calls on threads that must not, or cannot, simply wait. */
@@ -30,8 +31,14 @@ class CallingThreadTest {
   private final DefaultLockClient client =
       DefaultLockClient.create(backend, LockOptions.defaults(), runtime);
 
+  @BeforeEach
+  void outlastStalls() {
+    backend.requestTimeout = Duration.ofSeconds(20);
+  }
+
   @AfterEach
   void close() {
+    backend.requestTimeout = Duration.ofMillis(1); // Nobody answers the last releases.
     client.close();
   }
 
@@ -81,7 +88,6 @@ class CallingThreadTest {
   @Test
   void close_byAThreadThatIsInterruptedMeanwhile_waitsForTheRelease() throws Exception {
     acquireAsync();
-    backend.requestTimeout = Duration.ofSeconds(20); // So that only the reply can end the wait.
     CompletableFuture<Boolean> interrupted = new CompletableFuture<>();
     Thread closing =
         new Thread(

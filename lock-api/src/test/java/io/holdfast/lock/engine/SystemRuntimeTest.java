@@ -66,7 +66,8 @@ class SystemRuntimeTest {
   void callbacksThatEachWaitForAnotherLock_allGetIt() {
     MemoryBackend.Store store = new MemoryBackend.Store(runtime.time());
     LockClient client =
-        DefaultLockClient.create(new MemoryBackend(store), LockOptions.defaults(), runtime);
+        DefaultLockClient.create(
+            new MemoryBackend(store).patient(), LockOptions.defaults(), runtime);
     List<CompletableFuture<ReleaseResult>> orders = new ArrayList<>();
     for (int i = 0; i < 400; i++) {
       DistributedLock stock = client.lock("stock:" + i);
@@ -91,7 +92,8 @@ class SystemRuntimeTest {
     CountDownLatch mayEnd = new CountDownLatch(1);
     MemoryBackend.Store store = new MemoryBackend.Store(runtime.time());
     try (LockClient client =
-        DefaultLockClient.create(new MemoryBackend(store), LockOptions.defaults(), runtime)) {
+        DefaultLockClient.create(
+            new MemoryBackend(store).patient(), LockOptions.defaults(), runtime)) {
       LockOptions fixed = LockOptions.builder().fixedLease(Duration.ofMillis(300)).build();
       CompletableFuture<LeaseLostException> loss = new CompletableFuture<>();
       for (int i = 0; i < 300; i++) {

@@ -41,7 +41,9 @@ class ManyWaitersTest {
   private final SystemRuntime runtime = SystemRuntime.start("waiters");
   private final DefaultLockClient client =
       DefaultLockClient.create(
-          MemoryBackend.withTracking(new MemoryBackend.Store(runtime.time())), LONG_WAIT, runtime);
+          MemoryBackend.withTracking(new MemoryBackend.Store(runtime.time())).patient(),
+          LONG_WAIT,
+          runtime);
   private final DistributedLock lock = client.lock("popular");
   private final DistributedLock retained =
       client.lock("retained", LONG_WAIT.toBuilder().retain(Duration.ofMinutes(5)).build());
