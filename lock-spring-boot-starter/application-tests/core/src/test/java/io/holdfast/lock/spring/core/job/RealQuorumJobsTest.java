@@ -71,7 +71,7 @@ class RealQuorumJobsTest {
   @Test
   void record_survivesARollingRestartWithoutData() {
     ConfigurableApplicationContext first = start(Hourly.class, Hourly::new);
-    await().atMost(PATIENCE).until(() -> !runs.isEmpty());
+    VirtualJobs.awaitResult(first, Result.SUCCEEDED);
     RedLockClient locks = first.getBean(RedLockClient.class);
 
     for (RealRedis master : masters) {
