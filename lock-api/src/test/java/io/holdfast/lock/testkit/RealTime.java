@@ -7,7 +7,6 @@ import io.holdfast.lock.Lease;
 import io.holdfast.lock.LockOptions;
 import java.time.Duration;
 import java.util.List;
-import org.awaitility.Awaitility;
 
 /** Times and conditions for tests in real time, which must survive a pause of two seconds. */
 public final class RealTime {
