@@ -47,7 +47,7 @@ final class RenewalSchedule {
   private volatile boolean isFixed;
 
   /** Null while all renewals are for the lease time of the options, and confirmed. */
-  private volatile @Nullable RenewalState renewals;
+  private volatile @Nullable LeaseTimes renewals;
 
   private boolean isInFlight;
   // Whether the request in flight verifies the lock.
@@ -112,19 +112,19 @@ final class RenewalSchedule {
 
   /** Returns the failure of the last renewal, or null if it succeeded. */
   @Nullable Throwable failure() {
-    RenewalState now = renewals;
+    LeaseTimes now = renewals;
     return now == null ? null : now.failure();
   }
 
   // ---- lease time
 
-  private RenewalState renewals() {
-    RenewalState present = renewals;
-    return present == null ? RenewalState.of(options.leaseTime()) : present;
+  private LeaseTimes renewals() {
+    LeaseTimes present = renewals;
+    return present == null ? LeaseTimes.of(options.leaseTime()) : present;
   }
 
   /** Completes a change that has taken effect. One that was replaced ends with its successor. */
-  private void replaceRenewals(@Nullable RenewalState next, Actions after) {
+  private void replaceRenewals(@Nullable LeaseTimes next, Actions after) {
     CompletableFuture<Boolean> change = pendingChange();
     renewals = next;
     CompletionStage<Boolean> successor = pendingChange();
@@ -135,7 +135,7 @@ final class RenewalSchedule {
     }
   }
 
-  /** Changes the lease time for all renewals from the next one on. See {@link RenewalState}. */
+  /** Changes the lease time for all renewals from the next one on. See {@link LeaseTimes}. */
   void changeLeaseTime(
       Duration leaseTime,
       long now,
@@ -143,9 +143,9 @@ final class RenewalSchedule {
       CompletableFuture<Boolean> done,
       Actions after) {
     isUnshortened = false;
-    RenewalState before =
+    LeaseTimes before =
         !hasLostReply && hasNothingToShorten(leaseTime, now)
-            ? RenewalState.of(leaseTime)
+            ? LeaseTimes.of(leaseTime)
             : renewals();
     replaceRenewals(before.changed(leaseTime, hasLostReply, done), after);
   }
@@ -156,7 +156,7 @@ final class RenewalSchedule {
    * between.
    */
   private boolean hasNothingToShorten(Duration leaseTime, long now) {
-    RenewalState present = renewals();
+    LeaseTimes present = renewals();
     return !isInFlight
         && present.isInitial(present.leaseTime())
         && leaseTime.compareTo(present.leaseTime()) < 0
@@ -173,33 +173,33 @@ final class RenewalSchedule {
 
   /** Returns the future of a changed lease time that is not confirmed yet, or null. */
   private @Nullable CompletableFuture<Boolean> pendingChange() {
-    RenewalState present = renewals;
+    LeaseTimes present = renewals;
     return present == null ? null : present.change();
   }
 
   /** Returns whether the holder has changed the lease time. */
   boolean isLeaseTimeChanged() {
-    RenewalState present = renewals;
+    LeaseTimes present = renewals;
     return present != null
         && (present.change() != null || !present.leaseTime().equals(options.leaseTime()));
   }
 
   /** Returns the longest lease time that the lock can have in the backend. */
   Duration longestLeaseTime() {
-    RenewalState present = renewals;
+    LeaseTimes present = renewals;
     return present == null ? options.leaseTime() : present.longest();
   }
 
   /** Returns the lease time that the lock has in the backend. */
   private Duration currentTime() {
-    RenewalState present = renewals;
+    LeaseTimes present = renewals;
     Duration assured = present == null ? options.leaseTime() : present.assured();
     return reuse.isShortened() ? Reuse.idleLeaseTime(options.leaseTime()) : assured;
   }
 
   /** Returns the lease time for which the lock is renewed. */
   private Duration renewalTime() {
-    RenewalState present = renewals;
+    LeaseTimes present = renewals;
     Duration leaseTime = present == null ? options.leaseTime() : present.leaseTime();
     return reuse.isIdle() ? Reuse.idleLeaseTime(options.leaseTime()) : leaseTime;
   }
@@ -375,7 +375,7 @@ final class RenewalSchedule {
     }
     confirmedSentAt = sentAt;
     boolean isExtended = isRenewed() && !time.isZero();
-    RenewalState before = renewals;
+    LeaseTimes before = renewals;
     Duration assured = before == null ? time : before.assured(sentAt, time);
     long newValidUntil = validUntil(backend, sentAt, assured);
     boolean keepsItsEnd = isFixed && isUnshortened;
@@ -385,8 +385,7 @@ final class RenewalSchedule {
     isAtRisk = false;
     reuse.confirm();
     if (before != null) {
-      RenewalState next =
-          isExtended ? before.confirmed(sentAt, now, time) : before.withFailure(null);
+      LeaseTimes next = isExtended ? before.confirmed(sentAt, now, time) : before.withFailure(null);
       next = hasKeptLongerTime ? next.withLongest(before.longest()) : next;
       replaceRenewals(next.isInitial(options.leaseTime()) ? null : next, after);
     }
@@ -404,7 +403,7 @@ final class RenewalSchedule {
    */
   void fail(long now, Throwable cause, Actions after) {
     isAtRisk = true;
-    RenewalState before = isRenewed() ? renewals().unanswered() : renewals();
+    LeaseTimes before = isRenewed() ? renewals().unanswered() : renewals();
     replaceRenewals(before.withFailure(cause), after);
     nextRequestAt = now + currentTime().toNanos() / 15;
     if (isVerifying && !isUnverified) {

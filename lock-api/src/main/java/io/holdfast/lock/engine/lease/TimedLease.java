@@ -93,7 +93,7 @@ public final class TimedLease {
       Engine engine = managed.grant().engine();
       engine.requireMayBlock(lease.lockName());
       managed.keepFor(time);
-      LeaseRenewal.await(engine, lease, renew(managed));
+      LeaseTimeChange.await(engine, lease, renew(managed));
     } else {
       lease.renew(time);
     }
@@ -121,7 +121,7 @@ public final class TimedLease {
           long now = engine.now();
           Duration rest = Duration.ofMillis(Math.max(1, (managed.keptUntil() - now) / 1_000_000));
           boolean isLast = rest.compareTo(accepted) <= 0 || accepts(engine, rest);
-          LeaseRenewal.start(managed, isLast ? rest : accepted, done, after);
+          LeaseTimeChange.start(managed, isLast ? rest : accepted, done, after);
           if (!isLast && !managed.hasEnded(after)) {
             TimerQueue.Timer timer =
                 nextRenewal == null ? engine.timers.newTimer(() -> renew(managed)) : nextRenewal;

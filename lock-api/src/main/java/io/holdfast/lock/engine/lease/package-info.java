@@ -17,10 +17,10 @@
  *       caller gets a {@code LeaseHandle}, so that a leaked lease can be detected.
  * </ol>
  *
- * <p>Two classes change the remaining time of a lock: {@code LeaseRenewal} while its lease is in
+ * <p>Two classes change the remaining time of a lock: {@code LeaseTimeChange} while its lease is in
  * use, and {@code DelayedRelease} after the lease has ended. {@code ExpiringHold} builds {@code
  * tryHoldFor} on {@code DelayedRelease}. {@code TimedLease} builds the locks of ShedLock and Spring
- * Integration on {@code LeaseRenewal}.
+ * Integration on {@code LeaseTimeChange}.
  */
 @NullMarked
 package io.holdfast.lock.engine.lease;

@@ -8,7 +8,7 @@ import io.holdfast.lock.LeaseState;
 import io.holdfast.lock.ReleaseResult;
 import io.holdfast.lock.engine.lease.GrantedLease;
 import io.holdfast.lock.engine.lease.LeaseHandle;
-import io.holdfast.lock.engine.lease.LeaseRenewal;
+import io.holdfast.lock.engine.lease.LeaseTimeChange;
 import io.holdfast.lock.engine.lease.ManagedLease;
 import io.holdfast.lock.engine.runtime.Engine;
 import java.time.Duration;
@@ -149,9 +149,9 @@ final class MultiLease implements GrantedLease {
     }
   }
 
-  private LeaseRenewal renewal(Duration leaseTime) {
+  private LeaseTimeChange renewal(Duration leaseTime) {
     List<ManagedLease> leases = parts.stream().map(LeaseHandle::managedLease).toList();
-    return new LeaseRenewal(engine, this, leases, leaseTime);
+    return new LeaseTimeChange(engine, this, leases, leaseTime);
   }
 
   @Override

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * @param change completes when the last change of the lease time has taken effect, with true, or
  *     when the grant ends, with false; null if no change is pending
  */
-record RenewalState(
+record LeaseTimes(
     Duration leaseTime,
     Duration assured,
     Duration longest,
@@ -34,8 +34,8 @@ record RenewalState(
     @Nullable Throwable failure,
     @Nullable CompletableFuture<Boolean> change) {
 
-  static RenewalState of(Duration leaseTime) {
-    return new RenewalState(leaseTime, leaseTime, leaseTime, false, null, null, null);
+  static LeaseTimes of(Duration leaseTime) {
+    return new LeaseTimes(leaseTime, leaseTime, leaseTime, false, null, null, null);
   }
 
   /** Returns whether this is the state of a grant whose renewals have all been confirmed. */
@@ -49,8 +49,8 @@ record RenewalState(
    * @param hasLostReply whether an acquire request got no reply, which also sets the lease time
    * @param done the {@link #change}
    */
-  RenewalState changed(Duration next, boolean hasLostReply, CompletableFuture<Boolean> done) {
-    return new RenewalState(
+  LeaseTimes changed(Duration next, boolean hasLostReply, CompletableFuture<Boolean> done) {
+    return new LeaseTimes(
         next,
         min(assured, next),
         longest.compareTo(next) > 0 ? longest : next,
@@ -61,29 +61,29 @@ record RenewalState(
   }
 
   /** Notes that a renewal got no reply, so that it may run later. */
-  RenewalState unanswered() {
-    return new RenewalState(leaseTime, assured, longest, true, settledFrom, failure, change);
+  LeaseTimes unanswered() {
+    return new LeaseTimes(leaseTime, assured, longest, true, settledFrom, failure, change);
   }
 
   /** Notes the failure of a request, or with null that one was confirmed. */
-  RenewalState withFailure(@Nullable Throwable cause) {
-    return new RenewalState(leaseTime, assured, longest, isUnanswered, settledFrom, cause, change);
+  LeaseTimes withFailure(@Nullable Throwable cause) {
+    return new LeaseTimes(leaseTime, assured, longest, isUnanswered, settledFrom, cause, change);
   }
 
   /** Notes that the grant may still have this longer lease time in the backend. */
-  RenewalState withLongest(Duration time) {
-    return new RenewalState(leaseTime, assured, time, isUnanswered, settledFrom, failure, change);
+  LeaseTimes withLongest(Duration time) {
+    return new LeaseTimes(leaseTime, assured, time, isUnanswered, settledFrom, failure, change);
   }
 
   /** Notes that a renewal for the given time was confirmed. */
-  RenewalState confirmed(long sentAt, long now, Duration time) {
+  LeaseTimes confirmed(long sentAt, long now, Duration time) {
     boolean isLatest = time.equals(leaseTime);
     if (isSettled(sentAt)) {
       return isLatest
           ? of(leaseTime)
-          : new RenewalState(leaseTime, assured, longest, false, null, null, change);
+          : new LeaseTimes(leaseTime, assured, longest, false, null, null, change);
     }
-    return new RenewalState(
+    return new LeaseTimes(
         leaseTime,
         assured,
         longest,

@@ -30,7 +30,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A new lease time for a lease that is held. */
-class LeaseRenewalTest {
+class LeaseTimeChangeTest {
 
   private static final LockOptions FIXED = LockOptions.builder().fixedLease(LEASE_TIME).build();
   private static final Duration LONGER = Duration.ofMinutes(10);
@@ -384,7 +384,7 @@ class LeaseRenewalTest {
     LeaseHandle lease = (LeaseHandle) fixture.acquire();
     fixture.runtime.pause(LEASE_TIME);
 
-    assertThat(LeaseRenewal.extend(lease, LockOptions.defaults(), fixture.runtime.nanoTime()))
+    assertThat(LeaseTimeChange.extend(lease, LockOptions.defaults(), fixture.runtime.nanoTime()))
         .isCompletedWithValue(false);
   }
 }

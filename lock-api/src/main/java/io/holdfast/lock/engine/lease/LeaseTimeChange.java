@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * time that the holds of a thread need. The {@link Watchdog} sends the request, for all parts of a
  * multi-lock together.
  */
-public final class LeaseRenewal {
+public final class LeaseTimeChange {
 
   private static final long MILLISECOND_NANOS = 1_000_000;
 
@@ -28,12 +28,12 @@ public final class LeaseRenewal {
   private final Duration leaseTime;
 
   /**
-   * Creates a renewal.
+   * Creates a change that has not started yet.
    *
    * @param lease the lease of the caller, which has these parts
    * @throws IllegalArgumentException if the backend does not support the lease time
    */
-  public LeaseRenewal(Engine engine, Lease lease, List<ManagedLease> parts, Duration leaseTime) {
+  public LeaseTimeChange(Engine engine, Lease lease, List<ManagedLease> parts, Duration leaseTime) {
     this.engine = engine;
     this.lease = lease;
     this.parts = parts;
