@@ -105,7 +105,6 @@ public final class LeaseTimeChange {
     } else {
       long now = grant.engine().now();
       grant.schedule.changeLeaseTime(leaseTime, now, grant.hasLostReply(), done, after);
-      grant.schedule.renewNow(now);
       grant.updateTimer(after);
     }
   }

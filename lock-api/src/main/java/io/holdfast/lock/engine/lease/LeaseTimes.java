@@ -6,8 +6,8 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What renewals have done to the lease time of a grant. A grant needs it only after its holder has
- * changed the lease time, or after a renewal got no reply.
+ * The lease times that a grant can have in the backend. They differ only after its holder has
+ * changed the lease time. A grant also needs this record after a renewal got no reply.
  *
  * <p>A renewal without a reply may still run later, on a connection that was lost, and set its own
  * lease time again. So a longer lease time counts for the deadline only when no earlier renewal can
@@ -18,6 +18,8 @@ import org.jspecify.annotations.Nullable;
  * @param leaseTime the lease time for which renewals extend the grant
  * @param assured the shortest lease time of all renewals that may still run
  * @param longest the longest lease time that the grant can have in the backend
+ * @param isUnshortened whether the backend has kept a longer time than the holder asked for last,
+ *     and another attempt to shorten the lock is worthwhile
  * @param isUnanswered whether a renewal got no reply, and none was confirmed since
  * @param settledFrom renewals that are sent from this time on run after all earlier ones; null if
  *     all do
@@ -29,13 +31,14 @@ record LeaseTimes(
     Duration leaseTime,
     Duration assured,
     Duration longest,
+    boolean isUnshortened,
     boolean isUnanswered,
     @Nullable Long settledFrom,
     @Nullable Throwable failure,
     @Nullable CompletableFuture<Boolean> change) {
 
   static LeaseTimes of(Duration leaseTime) {
-    return new LeaseTimes(leaseTime, leaseTime, leaseTime, false, null, null, null);
+    return new LeaseTimes(leaseTime, leaseTime, leaseTime, false, false, null, null, null);
   }
 
   /** Returns whether this is the state of a grant whose renewals have all been confirmed. */
@@ -54,6 +57,7 @@ record LeaseTimes(
         next,
         min(assured, next),
         longest.compareTo(next) > 0 ? longest : next,
+        isUnshortened,
         isUnanswered || hasLostReply,
         settledFrom,
         failure,
@@ -62,17 +66,25 @@ record LeaseTimes(
 
   /** Notes that a renewal got no reply, so that it may run later. */
   LeaseTimes unanswered() {
-    return new LeaseTimes(leaseTime, assured, longest, true, settledFrom, failure, change);
+    return new LeaseTimes(
+        leaseTime, assured, longest, isUnshortened, true, settledFrom, failure, change);
   }
 
   /** Notes the failure of a request, or with null that one was confirmed. */
   LeaseTimes withFailure(@Nullable Throwable cause) {
-    return new LeaseTimes(leaseTime, assured, longest, isUnanswered, settledFrom, cause, change);
+    return new LeaseTimes(
+        leaseTime, assured, longest, isUnshortened, isUnanswered, settledFrom, cause, change);
   }
 
   /** Notes that the grant may still have this longer lease time in the backend. */
   LeaseTimes withLongest(Duration time) {
-    return new LeaseTimes(leaseTime, assured, time, isUnanswered, settledFrom, failure, change);
+    return new LeaseTimes(
+        leaseTime, assured, time, isUnshortened, isUnanswered, settledFrom, failure, change);
+  }
+
+  LeaseTimes withUnshortened(boolean value) {
+    return new LeaseTimes(
+        leaseTime, assured, longest, value, isUnanswered, settledFrom, failure, change);
   }
 
   /** Notes that a renewal for the given time was confirmed. */
@@ -81,23 +93,21 @@ record LeaseTimes(
     if (isSettled(sentAt)) {
       return isLatest
           ? of(leaseTime)
-          : new LeaseTimes(leaseTime, assured, longest, false, null, null, change);
+          : new LeaseTimes(leaseTime, assured, longest, isUnshortened, false, null, null, change);
     }
     return new LeaseTimes(
         leaseTime,
         assured,
         longest,
+        isUnshortened,
         false,
         isUnanswered ? Long.valueOf(now + Cleanup.REPEAT_DELAY.toNanos()) : settledFrom,
         null,
         isLatest && assured.equals(leaseTime) ? null : change);
   }
 
-  /** Returns when to send the next renewal, which is due at the given time at the latest. */
+  /** Returns when a pending change needs its next renewal: at the given time at the latest. */
   long nextRenewalAt(long due, long now) {
-    if (change == null) {
-      return due;
-    }
     return settledFrom == null ? now : Math.min(due - now, settledFrom - now) + now;
   }
 

@@ -12,7 +12,7 @@
  *       time.
  *   <li>{@code AcquireRequest} asks the backend for the first of them, until it has the lock.
  *   <li>{@code Grant} is a lock that the backend has granted. The {@code Watchdog} renews it when
- *       its {@code RenewalSchedule} says so.
+ *       its {@code RenewalSchedule} says so. That class has the ordinary life cycle of a lease.
  *   <li>{@code ManagedLease} is the state of the caller's lease, until it is released or lost. The
  *       caller gets a {@code LeaseHandle}, so that a leaked lease can be detected.
  * </ol>

@@ -24,7 +24,7 @@ class LeaseSizeTest {
                 LeaseHandle.class,
                 ManagedLease.class,
                 Grant.class,
-                RenewalSchedule.class,
+                AdjustableSchedule.class,
                 NamedLock.class)
             .mapToInt(LeaseSizeTest::sizeOf)
             .sum();
