@@ -8,9 +8,12 @@ import io.holdfast.lock.LeaderElection.Candidacy;
 import io.holdfast.lock.Lease;
 import io.holdfast.lock.LockClient;
 import io.holdfast.lock.LockOptions;
+import io.holdfast.lock.LockUnavailableException;
 import io.holdfast.lock.redis.RedisLocks;
 import io.holdfast.lock.redis.testing.RawRedis;
 import io.holdfast.lock.redis.testing.RedisContract;
+import io.holdfast.lock.redis.testing.StandIn;
+import io.holdfast.lock.redis.testing.TestServer;
 import io.holdfast.lock.spi.LockKind.Family;
 import io.holdfast.server.embedded.ClusterTopology;
 import io.holdfast.server.embedded.InMemoryRedis;
@@ -20,6 +23,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
@@ -188,5 +192,34 @@ class MoveOutageIT {
         assertThat(canary.lock(otherName).tryAcquire()).isPresent();
       }
     }
+  }
+
+  /** The proxy has a hash function of its own, so one slot can have locks on different shards. */
+  @Test
+  void canary_oneHiddenShardIsFull_getsTheLocksOfTheOtherShards() throws Exception {
+    try (StandIn proxy = StandIn.Service.SHARDING_PROXY.start(TestServer::embedded);
+        LockClient newClient = proxy.client().connect();
+        LockClient canary = proxy.client().previous(redis(oldRedis)::connect).connect()) {
+      RawRedis.at(proxy.servers().get(0).port()).command("CONFIG", "SET", "maxmemory", "1");
+      List<String> names = IntStream.range(0, 40).mapToObj(i -> NAME + i).toList();
+      List<String> available = grantedLocks(newClient, names);
+
+      assertThat(available).isNotEmpty().hasSizeLessThan(names.size());
+      assertThat(grantedLocks(canary, names)).isEqualTo(available);
+    }
+  }
+
+  private static List<String> grantedLocks(LockClient client, List<String> names)
+      throws InterruptedException {
+    List<String> granted = new ArrayList<>();
+    for (String name : names) {
+      try {
+        client.lock(name).tryAcquire().orElseThrow().release();
+        granted.add(name);
+      } catch (LockUnavailableException e) {
+        assertThat(e).hasMessageContaining("OOM");
+      }
+    }
+    return granted;
   }
 }
