@@ -79,13 +79,6 @@ record Side(String name, LockBackend backend) {
         : backend.raiseFencingTokens(translate(key), token);
   }
 
-  /** Checks whether this side would grant the key's lock if that lock were free. */
-  CompletionStage<Void> checkHealthFor(LeaseKey key) {
-    return backend instanceof ShardedBackend sharded
-        ? sharded.checkHealthOfShard(translate(key))
-        : backend.checkHealth();
-  }
-
   /** Returns the same failure with the name of this side in its message. */
   private Throwable named(Throwable failure) {
     if (!(Stages.unwrap(failure) instanceof BackendException known)) {
