@@ -15,13 +15,16 @@ import io.holdfast.lock.spi.LockKind.Family;
 import io.holdfast.lock.testkit.RealTime;
 import io.holdfast.server.embedded.InMemoryRedis;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** A forced release races with the holder, which releases its other half when it is notified. */
+/** Forced releases during a move, on real connections. */
 @DisplayName("[embedded]")
 @Tag("ci")
 class MoveForcedReleaseIT {
@@ -46,6 +49,7 @@ class MoveForcedReleaseIT {
     };
   }
 
+  /** The release races with the holder, which releases its other half when it is notified. */
   @ParameterizedTest
   @EnumSource(names = {"MUTEX", "READ_WRITE", "SEMAPHORE"})
   void forceRelease_oldClientWaitsBehindAMovingHolder_endsOnlyThatHolder(LockType type)
@@ -69,5 +73,39 @@ class MoveForcedReleaseIT {
         stuck.ended().toCompletableFuture().join();
       }
     }
+  }
+
+  /** Each step waits for the frozen master. The first master also passes on the questions. */
+  @ParameterizedTest
+  @CsvSource({"MUTEX, 0", "SEMAPHORE, 4"})
+  void forceRelease_oneMasterOfTheQuorumIsFrozen_reportsTheHolder(LockType type, int frozen)
+      throws InterruptedException {
+    List<InMemoryRedis> masters = Stream.generate(InMemoryRedis::start).limit(5).toList();
+    try (InMemoryRedis from = InMemoryRedis.start();
+        LockClient moving = movingToQuorum(from, masters, "moving");
+        LockClient operator = movingToQuorum(from, masters, "admin")) {
+      Lease stuck = lock(moving, type).acquire();
+      masters.get(frozen).stop();
+
+      assertThat(operator.admin().forceRelease(type, NAME, null).owner()).isEqualTo("moving");
+
+      await().until(() -> !stuck.isHeld());
+      masters.get(frozen).resume();
+    } finally {
+      masters.forEach(InMemoryRedis::close);
+    }
+  }
+
+  private static LockClient movingToQuorum(
+      InMemoryRedis from, List<InMemoryRedis> masters, String owner) {
+    Duration hour = RealTime.OUTLASTS_WAITS;
+    return RedLocks.builder()
+        .uris(masters.stream().map(InMemoryRedis::uri).toList())
+        .owner(owner)
+        .connectTimeout(Duration.ofMinutes(1))
+        .delayedRestart(DelayedRestart.NO_NODE)
+        .defaultOptions(LockOptions.builder().leaseTime(hour).waitTime(hour).build())
+        .previous(redis(from, owner).requestTimeout(RedisLocks.DEFAULT_REQUEST_TIMEOUT)::connect)
+        .connect();
   }
 }
