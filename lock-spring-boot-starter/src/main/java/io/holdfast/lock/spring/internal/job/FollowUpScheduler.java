@@ -103,6 +103,10 @@ final class FollowUpScheduler {
     return future == null || !future.isCancelled();
   }
 
+  private boolean isStopping() {
+    return job.jobs().stream().anyMatch(Job::isStopping);
+  }
+
   /** Returns a task that is not scheduled yet. The action receives that task. */
   Task newTask(Consumer<Task> action) {
     return newTask(action, rejected -> {});
@@ -171,10 +175,23 @@ final class FollowUpScheduler {
         TaskDecorator known, ConditionEvaluator condition, long waitMillis) {
       try {
         Runnable evaluation = known.decorate(job.beside(() -> action.accept(this)));
-        startTimer(waitMillis, () -> condition.tryStart(threads, evaluation));
+        startTimer(waitMillis, () -> tryEvaluate(condition, evaluation));
       } catch (RuntimeException e) {
         LOG.warn("Could not schedule an evaluation of the condition of {}: {}", job, e.toString());
         reject();
+      }
+    }
+
+    private boolean tryEvaluate(ConditionEvaluator condition, Runnable evaluation) {
+      return condition.tryStart(threads, () -> evaluateIfWanted(condition, evaluation));
+    }
+
+    /** Repeats the tests of {@link #check}, because the evaluation may have waited for a thread. */
+    private void evaluateIfWanted(ConditionEvaluator condition, Runnable evaluation) {
+      if (isStopping()) {
+        checkLater(() -> tryEvaluate(condition, evaluation));
+      } else if (isWanted()) {
+        evaluation.run();
       }
     }
 
@@ -192,16 +209,24 @@ final class FollowUpScheduler {
     private void check(BooleanSupplier tryStart) {
       boolean isBlocked = false;
       try {
-        if (mayRun.get() && isActive()) {
-          isBlocked = job.jobs().stream().anyMatch(Job::isStopping) || !tryStart.getAsBoolean();
+        if (isWanted()) {
+          isBlocked = isStopping() || !tryStart.getAsBoolean();
         }
       } finally {
         if (isBlocked) {
-          threads.schedule(BLOCKED_PAUSE_MILLIS, () -> check(tryStart));
+          checkLater(tryStart);
         } else {
           ended.complete(false);
         }
       }
+    }
+
+    private void checkLater(BooleanSupplier tryStart) {
+      threads.schedule(BLOCKED_PAUSE_MILLIS, () -> check(tryStart));
+    }
+
+    private boolean isWanted() {
+      return mayRun.get() && !isCancelled && isActive();
     }
 
     /** Schedules an action whose exception must reach the scheduler's error handler. */

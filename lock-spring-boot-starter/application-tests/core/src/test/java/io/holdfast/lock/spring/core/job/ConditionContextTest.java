@@ -8,6 +8,7 @@ import io.holdfast.lock.spring.core.LockFixture;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -164,12 +165,24 @@ class ConditionContextTest extends LockFixture {
   @Test
   void executorWithItsOwnThreadFactory_runsTheEvaluationsItself() {
     ScheduledExecutorService executor =
-        new ScheduledThreadPoolExecutor(1, task -> new Thread(withTenant("acme", task)));
+        Executors.newScheduledThreadPool(1, task -> new Thread(withTenant("acme", task)));
 
     List<Seen> seen =
         untilTheRun(pausedJob().withBean(ScheduledExecutorService.class, () -> executor));
 
     assertThat(seen).extracting(Seen::tenant).containsOnly("acme");
+  }
+
+  /** The Javadoc of the condition names this limit. */
+  @Test
+  void threadFactoryBehindAWrapperOfTheJdk_appliesOnlyToCalls() {
+    ScheduledExecutorService executor =
+        Executors.newSingleThreadScheduledExecutor(task -> new Thread(withTenant("acme", task)));
+
+    List<Seen> seen =
+        untilTheRun(pausedJob().withBean(ScheduledExecutorService.class, () -> executor));
+
+    assertThat(seen).extracting(Seen::tenant).startsWith("acme", null);
   }
 
   @Test

@@ -34,6 +34,7 @@ import org.springframework.scheduling.annotation.Scheduled;
 class SharedSchedulerTest extends LockFixture {
 
   private static final int PAUSED_JOBS = 20;
+  private static final int EVALUATION_THREADS = 2;
 
   private final Flags flags = new Flags();
 
@@ -205,7 +206,7 @@ class SharedSchedulerTest extends LockFixture {
         .run(
             context -> {
               AtomicInteger ticks = context.getBean(Ticker.class).ticks;
-              await().until(() -> flags.waiting.size() == PAUSED_JOBS);
+              await().until(() -> flags.waiting.size() == EVALUATION_THREADS);
 
               int before = ticks.get();
 
@@ -215,7 +216,7 @@ class SharedSchedulerTest extends LockFixture {
 
   @Test
   void repeatedEvaluationsThatHang_endWithTheApplication() {
-    pausedJobs().run(context -> await().until(() -> flags.waiting.size() == PAUSED_JOBS));
+    pausedJobs().run(context -> await().until(() -> flags.waiting.size() == EVALUATION_THREADS));
 
     await().until(() -> flags.waiting.stream().noneMatch(Thread::isAlive));
   }
