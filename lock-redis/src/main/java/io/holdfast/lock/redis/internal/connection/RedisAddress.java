@@ -114,9 +114,11 @@ public final class RedisAddress {
 
   /** Returns the address without user name and password. */
   public static String describe(RedisURI uri) {
+    String scheme = uri.isSsl() ? "rediss" : "redis";
     if (!uri.getSentinels().isEmpty()) {
-      return "redis-sentinel://%s/%s"
+      return "%s-sentinel://%s/%s"
           .formatted(
+              scheme,
               String.join(
                   ",",
                   uri.getSentinels().stream()
@@ -124,7 +126,7 @@ public final class RedisAddress {
                       .toList()),
               uri.getSentinelMasterId());
     }
-    return "%s://%s:%s".formatted(uri.isSsl() ? "rediss" : "redis", uri.getHost(), uri.getPort());
+    return "%s://%s:%s".formatted(scheme, uri.getHost(), uri.getPort());
   }
 
   private static RedisURI sentinels(String scheme, String rest) {

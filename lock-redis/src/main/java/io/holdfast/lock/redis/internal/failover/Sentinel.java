@@ -42,6 +42,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -62,6 +63,8 @@ final class Sentinel implements Reconnector.Owner<Sentinel.Events> {
    * proxy the port of a Sentinel may also carry the messages of applications.
    */
   private static final String EVENTS = "+*";
+
+  private static final Pattern NO_SENTINEL = Pattern.compile("(?i)unknown command .sentinel");
 
   /**
    * What all Sentinels of a group have in common.
@@ -147,7 +150,10 @@ final class Sentinel implements Reconnector.Owner<Sentinel.Events> {
         reply, time, timeout, late -> late.completeExceptionally(new TimeoutException()));
   }
 
-  /** Adds advice if the Sentinel rejects the login. The URI's password is that of the master. */
+  /**
+   * Adds advice if the server is no Sentinel, or rejects the login. The URI's password is that of
+   * the master.
+   */
   private Throwable explained(Throwable failure) {
     if (Failures.root(failure) instanceof RedisCommandExecutionException refusal) {
       String code = String.valueOf(refusal.getMessage()).split(" ", 2)[0];
@@ -160,6 +166,12 @@ final class Sentinel implements Reconnector.Owner<Sentinel.Events> {
                     + " spring.data.redis.sentinel.* if locks have no URI;"
                     + " for the command with --sentinel-user and HOLDFAST_SENTINEL_PASSWORD")
                 .formatted(uri.getHost(), uri.getPort(), code, propertyPrefix),
+            refusal);
+      }
+      if (NO_SENTINEL.matcher(String.valueOf(refusal.getMessage())).find()) {
+        return BackendException.permanentFailure(
+            "%s:%s is not a Sentinel; name the Sentinels, whose usual port is 26379, or connect to this server as one Redis"
+                .formatted(uri.getHost(), uri.getPort()),
             refusal);
       }
     }

@@ -7,6 +7,7 @@ import io.holdfast.lock.spi.BackendException;
 import io.lettuce.core.RedisConnectionException;
 import io.netty.channel.ConnectTimeoutException;
 import io.netty.handler.ssl.NotSslRecordException;
+import io.netty.handler.ssl.SslHandshakeTimeoutException;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.NoRouteToHostException;
@@ -42,6 +43,7 @@ class ConnectFailureTest {
         arguments(
             new ConnectTimeoutException("connection timed out"), "no reply to the connection"),
         arguments(new ConnectException("Connection timed out"), "no reply to the connection"),
+        arguments(new SslHandshakeTimeoutException("timed out"), "no reply to the TLS handshake"),
         arguments(new NoRouteToHostException("No route to host"), "no route to the host"),
         arguments(new UnknownHostException("db"), "unknown host name"),
         arguments(new SocketException("Connection reset"), "Connection reset"),
@@ -93,6 +95,21 @@ class ConnectFailureTest {
   void nettyThatIsTooOld_advisesLettuce6() {
     assertThat(failure(new ClassNotFoundException("io.netty.channel.IoHandlerFactory")))
         .hasMessageEndingWith("If you need Netty 4.1, as with Quarkus 3, use Lettuce 6");
+  }
+
+  @Test
+  void reset_ofAConnectionThatHasWorked_doesNotSuggestTls() {
+    assertThat(ConnectFailure.at("redis://db:6379", new SocketException("Connection reset")))
+        .hasMessageNotContaining("TLS");
+  }
+
+  @Test
+  void reset_whileConnectingWithTls_suggestsAClientCertificate() {
+    Throwable reset =
+        new RedisConnectionException("Unable to connect", new SocketException("Connection reset"));
+
+    assertThat(ConnectFailure.at("rediss://db:6379", reset))
+        .hasMessageEndingWith("the server may require a client certificate");
   }
 
   @Test

@@ -205,6 +205,40 @@ class FailuresTest {
     assertThat(Failures.isFromReplica(new RedisCommandExecutionException(reply))).isTrue();
   }
 
+  @Test
+  void notConnectedYet_suggestsAPortWithoutTls_onlyIfTheClientUsesTls() {
+    assertThat(Failures.notConnectedYet("rediss://db:6379")).hasMessageEndingWith("speaks TLS");
+    assertThat(Failures.notConnectedYet(NODE)).hasMessage("not connected yet");
+  }
+
+  /** Returns the failure of a cluster client whose nodes have sent these replies. */
+  private static BackendException refusedByNodes(String... replies) {
+    RedisException topology = new RedisException("Cannot retrieve cluster partitions");
+    for (String reply : replies) {
+      topology.addSuppressed(
+          new RedisConnectionException("Unable", new RedisCommandExecutionException(reply)));
+    }
+    return Failures.atCluster(NODE, new RedisConnectionException("Unable", topology));
+  }
+
+  @Test
+  void atCluster_ifAllNodesRefuseASetting_isPermanent() {
+    assertThat(refusedByNodes("WRONGPASS invalid", "NOAUTH required").isRetryable()).isFalse();
+  }
+
+  @Test
+  void atCluster_ifOneNodeMayComeUp_isTransient() {
+    assertThat(refusedByNodes("WRONGPASS invalid", "LOADING wait").isRetryable()).isTrue();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"ERR max number of clients reached", "ERR no upstream host"})
+  void atCluster_withAnUnknownError_isTransient(String reply) {
+    assertThat(refusedByNodes(reply))
+        .hasMessage(NODE + " said: " + reply)
+        .returns(true, BackendException::isRetryable);
+  }
+
   /** The engine releases what such a request may have been granted. */
   @Test
   void requestWithoutAReply_mayHaveHadAnEffect() {
