@@ -10,7 +10,8 @@
  *   <li>{@code Connector} chooses between a cluster and a single master, and the {@code Route} to
  *       that master. It gets its Lettuce client from a {@code ClientProvider}: {@code NewClients}
  *       creates one with {@code ConnectionOptions} and {@code ClientThreads}, and {@code
- *       ApplicationClient} uses the application's client or its {@code ClientSettings}.
+ *       ApplicationClient} uses the application's client or its {@code ClientSettings}. {@code
+ *       TlsStores} first checks that the files for TLS can be read.
  *   <li>{@code ServerProbe} finds out what scripts may do on the server, and {@code RightsCheck}
  *       judges the user's permissions.
  *   <li>{@code HazardRules} checks settings that endanger locks: {@code DeploymentProbe} reads

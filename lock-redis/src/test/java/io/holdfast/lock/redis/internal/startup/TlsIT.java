@@ -1,6 +1,7 @@
 package io.holdfast.lock.redis.internal.startup;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatNoException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.holdfast.lock.Lease;
@@ -13,7 +14,10 @@ import io.holdfast.server.testing.EitherServer;
 import io.holdfast.server.testing.EitherServer.Kind;
 import io.holdfast.server.testing.FreePort;
 import io.lettuce.core.SslOptions;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Nested;
@@ -82,6 +86,37 @@ class TlsIT {
           Lease lease = client.lock("job").acquire()) {
         assertThat(lease.isHeld()).isTrue();
       }
+    }
+
+    @Test
+    void connect_whileASidecarIsStillWritingTheCertificate_waitsForIt() {
+      TlsCertificate certificate = serverFor("127.0.0.1");
+      AtomicInteger reads = new AtomicInteger();
+      SslOptions.Resource late =
+          () ->
+              Files.newInputStream(
+                  reads.incrementAndGet() <= 2 ? Path.of("missing.pem") : certificate.file());
+
+      assertThatNoException()
+          .isThrownBy(
+              () ->
+                  trusting(certificate, tlsPort)
+                      .tls(SslOptions.builder().trustManager(late).build())
+                      .connect()
+                      .close());
+    }
+
+    @Test
+    void connect_withoutTls_ignoresAnUnreadableTrustStore() {
+      TlsCertificate certificate = serverFor("127.0.0.1");
+
+      assertThatNoException()
+          .isThrownBy(
+              () ->
+                  trusting(certificate, "redis://127.0.0.1:" + server.port())
+                      .tls(SslOptions.builder().truststore(certificate.file().toFile()).build())
+                      .connect()
+                      .close());
     }
 
     @Test
