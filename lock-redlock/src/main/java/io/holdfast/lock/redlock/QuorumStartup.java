@@ -7,6 +7,7 @@ import io.holdfast.lock.spi.BlockingWait;
 import io.holdfast.lock.spi.LeaseKey;
 import io.holdfast.lock.spi.TimeSource;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -24,8 +25,16 @@ final class QuorumStartup {
 
   private static final Logger LOG = LoggerFactory.getLogger(QuorumStartup.class);
   private static final Duration STRAGGLER_WAIT = Duration.ofMillis(300);
+  private static final Duration CHECK_INTERVAL = Duration.ofMillis(100);
   private static final LeaseKey UNUSED =
       new LeaseKey("warm-up", "none", Duration.ofSeconds(1), Duration.ZERO);
+
+  /** How the wait for a quorum has ended. */
+  private enum Outcome {
+    IDENTIFIED,
+    MISCONFIGURED,
+    TIMED_OUT
+  }
 
   private final QuorumBackend backend;
   private final QuorumContext context;
@@ -41,11 +50,12 @@ final class QuorumStartup {
    * Blocks until a quorum has been identified.
    *
    * @throws IllegalArgumentException if a node is not an independent master
-   * @throws BackendException if no quorum replied in time
+   * @throws BackendException if no quorum replied in time, or if so many nodes refuse this client
+   *     that no quorum is left
    */
   void await(Duration connectTimeout) {
-    boolean verified = await(backend.firstChecks(), quorum.size(), connectTimeout);
-    if (verified) {
+    Outcome outcome = awaitQuorum(connectTimeout);
+    if (outcome == Outcome.IDENTIFIED) {
       await(backend.firstChecks(), quorum.nodes(), STRAGGLER_WAIT);
     }
     QuorumStatus status = backend.status();
@@ -55,12 +65,14 @@ final class QuorumStartup {
         throw new IllegalArgumentException(node.detail());
       }
     }
-    if (!verified) {
+    if (outcome != Outcome.IDENTIFIED) {
       throw BackendException.permanentFailure(
-          "Cannot connect the lock client: fewer than %s nodes were ready within %s: %s"
+          "Cannot connect the lock client: fewer than %s nodes %s: %s"
               .formatted(
                   quorum.size(),
-                  Durations.exact(connectTimeout),
+                  outcome == Outcome.TIMED_OUT
+                      ? "were ready within " + Durations.exact(connectTimeout)
+                      : "can be used with these settings",
                   String.join("; ", nodes.stream().map(NodeStatus::toString).toList())),
           null);
     }
@@ -68,6 +80,24 @@ final class QuorumStartup {
       LOG.warn("Connected, but only {}", status);
     }
     warmUp();
+  }
+
+  private Outcome awaitQuorum(Duration timeout) {
+    long deadline = context.timeouts().runningNanos() + timeout.toNanos();
+    Duration left = timeout;
+    while (!await(
+        backend.firstChecks(), quorum.size(), Collections.min(List.of(left, CHECK_INTERVAL)))) {
+      long misconfigured =
+          context.nodes().stream().filter(node -> node.eligibility().isMisconfigured()).count();
+      if (quorum.isLostWithout((int) misconfigured)) {
+        return Outcome.MISCONFIGURED;
+      }
+      left = Duration.ofNanos(deadline - context.timeouts().runningNanos());
+      if (left.isNegative() || left.isZero()) {
+        return Outcome.TIMED_OUT;
+      }
+    }
+    return Outcome.IDENTIFIED;
   }
 
   /**
