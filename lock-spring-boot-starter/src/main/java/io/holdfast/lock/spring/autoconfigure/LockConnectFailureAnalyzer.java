@@ -3,12 +3,21 @@ package io.holdfast.lock.spring.autoconfigure;
 import io.holdfast.lock.internal.UnsafeServerException;
 import io.holdfast.lock.spi.BackendException;
 import io.holdfast.lock.spring.internal.lifecycle.PreviousSideException;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.diagnostics.AbstractFailureAnalyzer;
 import org.springframework.boot.diagnostics.FailureAnalysis;
 
 /** Explains a startup that failed because Redis was unavailable. */
 final class LockConnectFailureAnalyzer extends AbstractFailureAnalyzer<BackendException> {
+
+  private static final Pattern ABOUT_TLS = Pattern.compile("TLS|tls\\(|certificate");
+
+  /** The client's message names a URI's scheme or a builder's method, which properties may lack. */
+  private static final String TLS_SETTINGS =
+      "With spring.data.redis.*, the property ssl.enabled switches TLS on. Certificates belong in"
+          + " an SSL bundle, which holdfast.lock.redis.ssl.bundle, holdfast.lock.redlock.ssl.bundle"
+          + " or spring.data.redis.ssl.bundle names.\n";
 
   @Override
   protected @Nullable FailureAnalysis analyze(Throwable rootFailure, BackendException cause) {
@@ -37,7 +46,8 @@ final class LockConnectFailureAnalyzer extends AbstractFailureAnalyzer<BackendEx
     }
     return new FailureAnalysis(
         "The lock client could not connect to Redis: " + message,
-        "Start Redis, or configure its address and credentials: holdfast.lock.redis.uri,"
+        (ABOUT_TLS.matcher(message).find() ? TLS_SETTINGS : "")
+            + "Start Redis, or configure its address and credentials: holdfast.lock.redis.uri,"
             + " holdfast.lock.redlock.nodes, or the application's own spring.data.redis.*."
             + " For development without Redis set holdfast.lock.embedded=true, and annotate tests"
             + " with @AutoConfigureInMemoryLocks.",

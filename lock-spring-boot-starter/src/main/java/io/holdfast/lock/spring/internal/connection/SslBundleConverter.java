@@ -49,7 +49,7 @@ public final class SslBundleConverter {
    *
    * @param current returns the bundle, or null to use the JVM's trust store. Called for each
    *     connection, because Spring Boot replaces a bundle when it reloads its files
-   * @throws LockSetupException if there is a bundle, but an address does not use TLS
+   * @throws LockSetupException if the bundle cannot be read, or an address does not use TLS
    */
   public static SslOptions options(Supplier<@Nullable SslBundle> current, List<String> uris) {
     SslBundle first = current.get();
@@ -62,7 +62,7 @@ public final class SslBundleConverter {
           "The Redis for locks has an SSL bundle, but one of its addresses does not use TLS.",
           "Write rediss://host:port instead of redis://host:port, or remove the bundle.");
     }
-    apply(first, SslContextBuilder.forClient()); // So that unreadable keys fail at startup.
+    requireReadable(first);
     return SslOptions.builder()
         .jdkSslProvider()
         .sslContext(context -> apply(Objects.requireNonNullElse(current.get(), first), context))
@@ -101,6 +101,18 @@ public final class SslBundleConverter {
             return context;
           }
         };
+  }
+
+  private static void requireReadable(SslBundle bundle) {
+    try {
+      apply(bundle, SslContextBuilder.forClient());
+    } catch (IllegalStateException e) {
+      throw new LockSetupException(
+          "The SSL bundle of the Redis for locks cannot be read: %s.".formatted(e.getMessage()),
+          "Check its files and passwords. A PEM file belongs under spring.ssl.bundle.pem, and a"
+              + " PKCS12 or JKS file under spring.ssl.bundle.jks.",
+          e);
+    }
   }
 
   private static void apply(SslBundle bundle, SslContextBuilder context) {
