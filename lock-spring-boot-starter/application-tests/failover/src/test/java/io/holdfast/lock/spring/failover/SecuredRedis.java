@@ -45,19 +45,43 @@ final class SecuredRedis implements AutoCloseable {
   /** The master, its replica and the Sentinel, or the masters of a quorum. */
   private final List<Node> nodes = new ArrayList<>();
 
+  private boolean requiresClientCertificates;
+
   SecuredRedis(Kind kind, @Nullable TlsCertificate certificate) {
     this.kind = kind;
     this.certificate = certificate;
+  }
+
+  SecuredRedis requiringClientCertificates() {
+    requiresClientCertificates = true;
+    return this;
   }
 
   /** Starts the servers, and returns the ports that an application has to know. */
   List<Integer> start() {
     return switch (kind) {
       case ONE_REDIS -> List.of(server().port);
-      case SENTINEL -> List.of(sentinel().port);
+      case SENTINEL -> List.of(sentinel(replicated()).port);
       case CLUSTER -> List.of(cluster().port);
       case QUORUM -> List.of(server().port, server().port, server().port);
     };
+  }
+
+  /** Starts a deployment that cannot fail over, which takes less time. */
+  List<Integer> startWithoutReplica() {
+    return switch (kind) {
+      case SENTINEL -> List.of(sentinel(server()).port);
+      case CLUSTER -> List.of(ready(masterOfAllSlots()).port);
+      default -> start();
+    };
+  }
+
+  /** Adds a user with the usual password to the first servers, but to no Sentinel. */
+  void addUser(int servers, String name, String rules) {
+    String[] command = "ACL SETUSER %s on >%s %s".formatted(name, PASSWORD, rules).split(" ");
+    nodes.stream()
+        .limit(kind == Kind.SENTINEL ? 1 : servers)
+        .forEach(node -> node.awaitReply("+OK", command));
   }
 
   private List<String> config(int tlsPort, String... more) {
@@ -68,7 +92,8 @@ final class SecuredRedis implements AutoCloseable {
       lines.add("tls-cert-file " + certificate.file());
       lines.add("tls-ca-cert-file " + certificate.file());
       lines.add("tls-key-file " + certificate.keyFile());
-      lines.addAll(List.of("tls-auth-clients no", "tls-replication yes", "tls-cluster yes"));
+      lines.add("tls-auth-clients " + (requiresClientCertificates ? "yes" : "no"));
+      lines.addAll(List.of("tls-replication yes", "tls-cluster yes"));
     }
     return lines;
   }
@@ -88,25 +113,38 @@ final class SecuredRedis implements AutoCloseable {
     return add(RealRedis.start(arguments.toArray(String[]::new)), tlsPort);
   }
 
-  private Node sentinel() {
+  private Node replicated() {
     Node master = server();
     server().command("REPLICAOF", "127.0.0.1", Integer.toString(master.port));
     master.awaitReply("state=online", "INFO");
+    return master;
+  }
+
+  private Node sentinel(Node master) {
     int tlsPort = FreePort.next();
     List<String> lines = config(tlsPort, "sentinel auth-pass main " + PASSWORD);
     return add(RealRedis.startSentinel(master.port, lines.toArray(String[]::new)), tlsPort);
   }
 
-  private Node cluster() {
+  private Node masterOfAllSlots() {
     Node master = server("cluster-enabled yes");
-    Node replica = server("cluster-enabled yes");
     Stream<String> slots = IntStream.range(0, 16_384).mapToObj(Integer::toString);
     master.command(Stream.concat(Stream.of("CLUSTER", "ADDSLOTS"), slots).toArray(String[]::new));
+    return master;
+  }
+
+  private Node cluster() {
+    Node master = masterOfAllSlots();
+    Node replica = server("cluster-enabled yes");
     replica.command("CLUSTER", "MEET", "127.0.0.1", Integer.toString(master.port));
     String id = master.command("CLUSTER", "MYID").lines().toList().get(1);
     replica.awaitReply("+OK", "CLUSTER", "REPLICATE", id);
     master.awaitReply("state=online", "INFO");
     master.awaitReply("slave", "CLUSTER", "NODES");
+    return ready(master);
+  }
+
+  private static Node ready(Node master) {
     master.awaitReply("cluster_state:ok", "CLUSTER", "INFO");
     return master;
   }
