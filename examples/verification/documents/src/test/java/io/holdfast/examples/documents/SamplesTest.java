@@ -82,7 +82,9 @@ class SamplesTest {
   @Test
   void kotlinCodeOfThePages_isCompiled() {
     String sources =
-        withoutSpaces(Repository.text(Repository.ROOT.resolve("lock-api/kotlin"), ".kt"));
+        withoutSpaces(
+            Repository.text(Repository.ROOT.resolve("lock-api/kotlin"), ".kt")
+                + Repository.text(Repository.ROOT.resolve("examples/verification/kotlin"), ".kt"));
     assertThat(Document.all())
         .flatMap(document -> document.code("kotlin"))
         .isNotEmpty()
