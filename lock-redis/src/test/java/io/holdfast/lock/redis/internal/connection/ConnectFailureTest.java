@@ -25,6 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.platform.commons.support.ReflectionSupport;
 
 /** Nested exceptions of the JDK and Netty for failures that are hard to reproduce with a server. */
 class ConnectFailureTest {
@@ -43,7 +44,10 @@ class ConnectFailureTest {
         arguments(
             new ConnectTimeoutException("connection timed out"), "no reply to the connection"),
         arguments(new ConnectException("Connection timed out"), "no reply to the connection"),
-        arguments(new SslHandshakeTimeoutException("timed out"), "no reply to the TLS handshake"),
+        // Its constructor is not public in Netty 4.1.
+        arguments(
+            ReflectionSupport.newInstance(SslHandshakeTimeoutException.class, "timed out"),
+            "no reply to the TLS handshake"),
         arguments(new NoRouteToHostException("No route to host"), "no route to the host"),
         arguments(new UnknownHostException("db"), "unknown host name"),
         arguments(new SocketException("Connection reset"), "Connection reset"),
