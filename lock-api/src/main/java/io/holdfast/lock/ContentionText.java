@@ -1,6 +1,7 @@
 package io.holdfast.lock;
 
 import io.holdfast.lock.internal.Durations;
+import io.holdfast.lock.internal.TimeoutDetail;
 import java.time.Duration;
 
 /** Writes the message of a timeout. Without formatters, because callers that poll create many. */
@@ -21,10 +22,14 @@ final class ContentionText {
           .append(contention.waiters() == 1 ? " is waiting" : " are waiting");
     }
     text.append(": no lock after ").append(Durations.rounded(waitTime));
-    if (!answer.isEmpty() && contention.holder() == null) {
+    boolean isSentence = TimeoutDetail.isSentence(answer);
+    if (!answer.isEmpty() && !isSentence && contention.holder() == null) {
       text.append(" (").append(answer).append(')');
     }
     text.append('.');
+    if (isSentence) {
+      text.append(answer);
+    }
     if (!contention.deadlock().isEmpty()) {
       text.append(" This is a deadlock.");
     }

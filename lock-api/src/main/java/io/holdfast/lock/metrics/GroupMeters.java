@@ -21,6 +21,8 @@ final class GroupMeters {
   private final String group;
   final Map<AcquireEnd, Timer> acquired;
   final Counter contended;
+  final Counter refusedAsTaken;
+  final Counter refusedAsUnavailable;
   final LongTaskTimer waiting;
   final LongTaskTimer held;
   final LongTaskTimer retained;
@@ -36,6 +38,8 @@ final class GroupMeters {
     this.group = group;
     acquired = each(AcquireEnd.class, end -> timer(LockMeter.ACQUIRE, tagValue(end)));
     contended = registry.counter(LockMeter.CONTENDED.meterName(), LockMeter.GROUP, group);
+    refusedAsTaken = counter(LockMeter.REFUSED, tagValue(AcquireEnd.TAKEN));
+    refusedAsUnavailable = counter(LockMeter.REFUSED, tagValue(AcquireEnd.UNAVAILABLE));
     waiting = longTaskTimer(LockMeter.WAITING);
     held = longTaskTimer(LockMeter.HELD);
     retained = longTaskTimer(LockMeter.RETAINED);

@@ -50,7 +50,13 @@ public enum LockMeter {
    * Results of releases. {@code result}: released, already_released, expired, not_owner or
    * unconfirmed.
    */
-  RELEASES("holdfast.lock.releases", Meter.Type.COUNTER, "result");
+  RELEASES("holdfast.lock.releases", Meter.Type.COUNTER, "result"),
+
+  /**
+   * Acquisitions that failed without a wait, because the client's {@code maxWaiters} left no place
+   * for them. {@code cause}: taken or unavailable. They also count in {@link #ACQUIRE}.
+   */
+  REFUSED("holdfast.lock.refused", Meter.Type.COUNTER, "cause");
 
   static final String GROUP = "group";
 

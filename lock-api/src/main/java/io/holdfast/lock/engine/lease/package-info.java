@@ -9,7 +9,7 @@
  *   <li>{@code NamedLock} is what this process knows about one lock name: who waits, who holds the
  *       lock, and who is next. Begin with its class comment, which has all states.
  *   <li>{@code WaitQueue} has each waiting {@code Acquisition} in order, and ends it after its wait
- *       time.
+ *       time. The {@code WaitLimit} decides how many may wait in the whole client.
  *   <li>{@code AcquireRequest} asks the backend for the first of them, until it has the lock.
  *   <li>{@code Grant} is a lock that the backend has granted. The {@code Watchdog} renews it when
  *       its {@code RenewalSchedule} says so. That class has the ordinary life cycle of a lease.

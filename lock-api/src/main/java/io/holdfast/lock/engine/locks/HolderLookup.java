@@ -1,6 +1,7 @@
 package io.holdfast.lock.engine.locks;
 
 import io.holdfast.lock.LockContention;
+import io.holdfast.lock.engine.lease.Acquisition;
 import io.holdfast.lock.engine.lease.Grant;
 import io.holdfast.lock.engine.lease.NamedLock;
 import io.holdfast.lock.engine.lease.NamedLocks;
@@ -51,13 +52,13 @@ final class HolderLookup {
   }
 
   /**
-   * Completes the future with the outcome, and with what the holder reports.
-   *
-   * @param lock the lock that was requested
-   * @param callerId the id of the thread that waited, or {@link OwnerThread#NONE}
+   * Completes the future with the outcome, and with what the holder reports. An acquisition that
+   * the limit on waiters has refused gets no lookup, because its thread must be free at once.
    */
   void describe(
-      LockId lock, int callerId, Outcome.TimedOut timeout, CompletableFuture<Outcome> described) {
+      Acquisition waiter, Outcome.TimedOut timeout, CompletableFuture<Outcome> described) {
+    LockId lock = LockId.of(waiter.key);
+    int callerId = waiter.callerId;
     if (callerId != OwnerThread.NONE
         && grants(lock.family(), lock.lockName())
             .anyMatch(
@@ -65,7 +66,8 @@ final class HolderLookup {
       described.complete(timeout.withOwnLock(lock.lockName()));
       return;
     }
-    CompletionStage<LockContention> lookup = engine.closed ? null : lookUp(lock);
+    CompletionStage<LockContention> lookup =
+        engine.closed || waiter.isRefusedByLimit() ? null : lookUp(lock);
     if (lookup == null) {
       described.complete(timeout);
       return;

@@ -6,10 +6,12 @@ import io.holdfast.lock.LockException;
 import io.holdfast.lock.LockOptions;
 import io.holdfast.lock.spring.integration.RegistryHolds.Hold;
 import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.ConcurrentModificationException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.Lock;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.springframework.dao.CannotAcquireLockException;
 
@@ -67,8 +69,9 @@ class RegistryLock implements Lock {
     acquireOrThrow(null);
   }
 
+  /** Each attempt has the whole time, because the client's limit on waiters exempts only these. */
   private void acquireOrThrow(@Nullable Duration ttl) throws InterruptedException {
-    while (!acquire(MAX_WAIT_PER_ATTEMPT, ttl)) {
+    while (!acquire(MAX_WAIT_PER_ATTEMPT, ttl, waited -> MAX_WAIT_PER_ATTEMPT)) {
       if (holdOfThisThread() != null) {
         throw new CannotAcquireLockException(
             "This thread has lost lock '%s', which it locks again. Unlock it first"
@@ -104,10 +107,22 @@ class RegistryLock implements Lock {
     return acquire(waitTime, ttl);
   }
 
-  /** Acquires the local lock and the lease. A nested call fails if the lease was lost. */
   private boolean acquire(Duration waitTime, @Nullable Duration ttl) throws InterruptedException {
     Duration longest = LockOptions.LONGEST_WAIT_TIME;
     Duration limit = waitTime.compareTo(longest) > 0 ? longest : waitTime;
+    // Whole seconds, so that a wait of exactly an hour stays exempt from the limit on waiters.
+    ChronoUnit precision = limit.toHours() > 0 ? ChronoUnit.SECONDS : ChronoUnit.NANOS;
+    return acquire(limit, ttl, waited -> limit.minus(waited.truncatedTo(precision)));
+  }
+
+  /**
+   * Acquires the local lock and the lease. A nested call fails if the lease was lost.
+   *
+   * @param limit the wait time for the local lock
+   * @param timeLeft returns the wait time for the lease, from the time that the local lock took
+   */
+  private boolean acquire(Duration limit, @Nullable Duration ttl, UnaryOperator<Duration> timeLeft)
+      throws InterruptedException {
     long startedAt = System.nanoTime();
     beginAgainAfterLoss();
     Hold hold = holds.enter(name);
@@ -118,7 +133,7 @@ class RegistryLock implements Lock {
       if (isLocked && hold.local.getHoldCount() > 1) {
         isHeld = hold.reenter(ttl);
       } else if (isLocked) {
-        Duration left = limit.minusNanos(System.nanoTime() - startedAt);
+        Duration left = timeLeft.apply(Duration.ofNanos(System.nanoTime() - startedAt));
         isHeld = hold.tryAcquire(left.isNegative() ? Duration.ZERO : left, ttl);
       }
       markUsed();

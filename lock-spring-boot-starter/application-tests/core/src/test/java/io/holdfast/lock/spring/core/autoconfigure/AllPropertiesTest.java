@@ -140,6 +140,7 @@ class AllPropertiesTest {
         seconds("wait-time", 90),
         seconds("max-hold", 600),
         seconds("retain", 5),
+        text("max-waiters", "50"),
         off("fail-fast"),
         on("fail-on-loss"),
         on("fenced"),

@@ -1,7 +1,10 @@
 package io.holdfast.lock.spring.core.connection;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.holdfast.lock.DistributedLock;
+import io.holdfast.lock.Lease;
 import io.holdfast.lock.redlock.RedLockClient;
 import io.holdfast.lock.spring.core.LockFixture;
 import io.holdfast.server.embedded.ClusterTopology;
@@ -9,6 +12,7 @@ import io.holdfast.server.embedded.InMemoryRedis;
 import io.holdfast.server.embedded.Topology;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -53,6 +57,30 @@ class QuorumSettingsTest extends LockFixture {
   @ValueSource(strings = {"=%s,%s,%s,", "=,%s, ,%s,%s", "=%s %s\n%s", "[0]=%s,%s,%s"})
   void list_withEmptyEntriesOrOtherSeparators_formsAQuorum(String value) {
     withNodes(value).run(QuorumSettingsTest::assertHasThreeMasters);
+  }
+
+  @Test
+  void maxWaiters_limitsTheClientOfAQuorum() {
+    withNodes("=%s,%s,%s")
+        .withPropertyValues("holdfast.lock.max-waiters=1")
+        .run(
+            context -> {
+              DistributedLock lock = context.getBean(RedLockClient.class).lock("item");
+              Lease held = lock.acquire();
+              CompletableFuture<Lease> first = lock.acquireAsync().toCompletableFuture();
+
+              assertThatThrownBy(lock::acquire).hasMessageContaining("its limit is 1");
+
+              held.release();
+              first.get().release();
+            });
+  }
+
+  @Test
+  void maxWaiters_zero_failsTheStart() {
+    withNodes("=%s,%s,%s")
+        .withPropertyValues("holdfast.lock.max-waiters=0")
+        .run(context -> assertRejected(context, "maxWaiters must be 1 or more", "Correct"));
   }
 
   @Test

@@ -1,0 +1,624 @@
+package io.holdfast.lock.engine.lease;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
+
+import io.holdfast.lock.DistributedLock;
+import io.holdfast.lock.Lease;
+import io.holdfast.lock.LockClient;
+import io.holdfast.lock.LockOptions;
+import io.holdfast.lock.LockTimeoutException;
+import io.holdfast.lock.LockUnavailableException;
+import io.holdfast.lock.engine.DefaultLockClient;
+import io.holdfast.lock.engine.ScriptedBackend;
+import io.holdfast.lock.engine.SlowBackend;
+import io.holdfast.lock.engine.locks.ClientShutdown;
+import io.holdfast.lock.engine.locks.LockFactory;
+import io.holdfast.lock.spi.AcquireReply;
+import io.holdfast.lock.spi.BackendException;
+import io.holdfast.lock.spi.LockBackend;
+import io.holdfast.lock.spi.ReleaseReply;
+import io.holdfast.lock.testkit.MemoryBackend;
+import io.holdfast.lock.testkit.MemoryBackend.Fault;
+import io.holdfast.lock.testkit.VirtualRuntime;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Test;
+
+/** Which calls of a client wait, and what the others get. */
+class WaitLimitTest {
+
+  private static final int MAX = 12;
+  private static final int HALF = MAX / 2;
+  private static final String HOT = "hot";
+  private static final Duration MOMENT = Duration.ofMillis(5);
+  private static final LockOptions DEFAULTS = LockOptions.defaults();
+
+  private final VirtualRuntime runtime = new VirtualRuntime();
+  private final MemoryBackend.Store store = new MemoryBackend.Store(runtime);
+  private final MemoryBackend backend = new MemoryBackend(store);
+  private final LockClient client = limited(backend, MAX);
+  private final LockClient other =
+      DefaultLockClient.create(MemoryBackend.withTracking(store), DEFAULTS, runtime);
+
+  private LockClient limited(LockBackend own, int maxWaiters) {
+    LockClient limited = DefaultLockClient.create(own, DEFAULTS, runtime);
+    LockFactory.waitLimitOf(limited.admin()).setMax(maxWaiters);
+    return limited;
+  }
+
+  private static int placesOf(LockClient limited) {
+    return LockFactory.waitLimitOf(limited.admin()).taken();
+  }
+
+  private static CompletableFuture<Lease> call(DistributedLock lock) {
+    return lock.acquireAsync().toCompletableFuture();
+  }
+
+  private static List<CompletableFuture<Lease>> calls(DistributedLock lock, int count) {
+    return Stream.generate(() -> call(lock)).limit(count).toList();
+  }
+
+  private static long waiting(List<CompletableFuture<Lease>> calls) {
+    return calls.stream().filter(call -> !call.isDone()).count();
+  }
+
+  private static Throwable failureOf(CompletableFuture<Lease> call) {
+    assertThat(call).isCompletedExceptionally();
+    return catchThrowable(call::join).getCause();
+  }
+
+  private Lease hold(DistributedLock lock) {
+    return runtime.granted(call(lock));
+  }
+
+  /** Takes the remaining places, with one waiter for each of as many busy locks. */
+  private void takeAllPlaces(LockClient limited, int maxWaiters) {
+    for (int i = placesOf(limited); i < maxWaiters; i++) {
+      hold(other.lock("busy:" + i));
+      var unused = call(limited.lock("busy:" + i));
+      runtime.advance(MOMENT);
+    }
+    assertThat(placesOf(limited)).isEqualTo(maxWaiters);
+  }
+
+  @Test
+  void requireValid_zero_saysHowToHaveNoLimit() {
+    assertThatThrownBy(() -> WaitLimit.requireValid(0))
+        .hasMessage("maxWaiters must be 1 or more, was 0. Omit it for no limit");
+    assertThat(WaitLimit.requireValid(1)).isOne();
+  }
+
+  @Nested
+  class Queues {
+
+    @Test
+    void lockOfAnotherClient_getsHalfOfThePlaces() {
+      hold(other.lock(HOT));
+
+      assertThat(waiting(calls(client.lock(HOT), 100))).isEqualTo(HALF);
+    }
+
+    @Test
+    void lockOfThisClient_getsHalfOfThePlaces() {
+      hold(client.lock(HOT));
+
+      assertThat(waiting(calls(client.lock(HOT), 100))).isEqualTo(HALF);
+    }
+
+    @Test
+    void readersBehindAWriter_getHalfOfThePlaces() {
+      hold(other.readWriteLock(HOT).writeLock());
+
+      assertThat(waiting(calls(client.readWriteLock(HOT).readLock(), 100))).isEqualTo(HALF);
+    }
+
+    @Test
+    void fiveBusyLocks_getASixthEach() {
+      List<String> names = IntStream.range(0, 5).mapToObj(i -> HOT + i).toList();
+      names.forEach(name -> hold(other.lock(name)));
+
+      for (int round = 0; round < 20; round++) {
+        names.forEach(name -> calls(client.lock(name), 1));
+      }
+
+      assertThat(client.admin().localWaiters()).hasSize(5).allMatch(each -> each.count() == 2);
+    }
+
+    @Test
+    void firstWaiterOfAnotherLock_besideAHotLock_waits() {
+      hold(other.lock(HOT));
+      Lease held = hold(other.lock("quiet"));
+      calls(client.lock(HOT), 100);
+
+      CompletableFuture<Lease> quiet = call(client.lock("quiet"));
+      held.release();
+
+      runtime.granted(quiet);
+    }
+
+    @Test
+    void burst_beforeTheFirstReply_keepsTheFirstCallsWaiting() {
+      hold(other.lock(HOT));
+      backend.inject(Fault.DELAYS_REPLY);
+      List<CompletableFuture<Lease>> burst = calls(client.lock(HOT), 20);
+
+      backend.inject(Fault.NONE);
+      backend.sendDelayedReplies();
+
+      assertThat(waiting(burst)).isEqualTo(HALF);
+      assertThat(burst.subList(0, HALF)).noneMatch(CompletableFuture::isDone);
+    }
+
+    @Test
+    void queue_afterAGrant_acceptsAnotherCall() {
+      Lease held = hold(other.lock(HOT));
+      List<CompletableFuture<Lease>> queue = calls(client.lock(HOT), HALF);
+
+      held.release();
+      runtime.granted(queue.get(0));
+
+      assertThat(waiting(calls(client.lock(HOT), 10))).isOne();
+    }
+  }
+
+  @Nested
+  class WithoutAPlace {
+
+    @Test
+    void freeLock_isGranted() {
+      takeAllPlaces(client, MAX);
+
+      runtime.granted(call(client.lock("free")));
+    }
+
+    @Test
+    void burstOfReaders_isGranted() {
+      LockClient slow = limited(new SlowBackend(runtime, store).backend(), MAX);
+
+      List<CompletableFuture<Lease>> readers = calls(slow.readWriteLock(HOT).readLock(), 500);
+      runtime.advance(Duration.ofSeconds(2));
+
+      readers.forEach(runtime::granted);
+      assertThat(placesOf(slow)).isZero();
+    }
+
+    /** No message tells the earlier readers, so one of them polls before the other. */
+    @Test
+    void reader_afterAnEarlierReaderWasGranted_isRequested() {
+      MemoryBackend silent = new MemoryBackend(store);
+      silent.notifies(false);
+      backend.notifies(false);
+      Lease writer = hold(limited(silent, MAX).readWriteLock(HOT).writeLock());
+      DistributedLock read = client.readWriteLock(HOT).readLock();
+      List<CompletableFuture<Lease>> earlier = calls(read, HALF);
+      writer.release();
+      while (!earlier.get(0).isDone()) {
+        runtime.advance(MOMENT);
+      }
+      takeAllPlaces(client, MAX);
+      long before = backend.requests();
+
+      var unused = call(read);
+
+      assertThat(waiting(earlier)).isPositive();
+      assertThat(backend.requests()).isGreaterThan(before);
+    }
+
+    @Test
+    void onePermit_besideAWaiterForMorePermits_isRequested() {
+      LockClient small = limited(backend, 1);
+      hold(other.semaphore(HOT, 3).permits(2));
+      var unused = call(small.semaphore(HOT, 3).permits(2));
+      long before = backend.requests();
+
+      var unusedToo = call(small.semaphore(HOT, 3).permit());
+
+      assertThat(backend.requests()).isEqualTo(before + 1);
+    }
+
+    @Test
+    void lockThatAnotherClientRetains_isRecalled() {
+      hold(other.lock(HOT, LockOptions.builder().retain(Duration.ofMinutes(1)).build())).release();
+      takeAllPlaces(client, MAX);
+      assertThat(other.admin().retainedLocks()).contains(HOT);
+
+      runtime.granted(call(client.lock(HOT)));
+    }
+
+    @Test
+    void busyLock_failsWithAMessageThatNamesTheLimitAndNoWait() {
+      hold(other.lock(HOT));
+      calls(client.lock(HOT), HALF);
+
+      assertThat(failureOf(call(client.lock(HOT))))
+          .isInstanceOfSatisfying(
+              LockTimeoutException.class, timeout -> assertThat(timeout.waitTime()).isZero())
+          .hasMessage(
+              "Lock 'hot' is held by another owner: no lock after 0 ms. The call did not wait,"
+                  + " because too many calls of this client are waiting: its limit is 12"
+                  + " (maxWaiters, or holdfast.lock.max-waiters).");
+    }
+
+    @Test
+    void tryAcquire_ofABusyLock_returnsEmpty() throws Exception {
+      hold(other.lock(HOT));
+      calls(client.lock(HOT), HALF);
+
+      assertThat(client.lock(HOT).tryAcquire(Duration.ofMinutes(1))).isEmpty();
+    }
+
+    @Test
+    void lockThatIsKnownToBeBusy_getsNoRequestAndNoLookup() {
+      hold(other.lock("mutex"));
+      hold(client.lock("own"));
+      hold(other.semaphore("permits", 1).permit());
+      hold(other.readWriteLock("read").readLock());
+      var unused = call(client.readWriteLock("read").writeLock());
+      List<DistributedLock> busy =
+          List.of(
+              client.lock("mutex"),
+              client.lock("own"),
+              client.semaphore("permits", 1).permit(),
+              client.readWriteLock("read").readLock());
+      busy.forEach(lock -> calls(lock, 1));
+      takeAllPlaces(client, MAX);
+      long before = backend.requests();
+
+      busy.forEach(lock -> assertThat(waiting(calls(lock, 1000))).isZero());
+
+      assertThat(backend.requests()).isEqualTo(before);
+    }
+
+    @Test
+    void mutex_duringAHandoverInThisClient_getsNoRequest() {
+      LockClient small = limited(backend, 1);
+      Lease held = hold(small.lock(HOT));
+      var unused = call(small.lock(HOT));
+      backend.inject(Fault.DELAYS_REPLY);
+      var unusedToo = held.releaseAsync();
+      long before = backend.requests();
+
+      assertThat(failureOf(call(small.lock(HOT)))).isInstanceOf(LockTimeoutException.class);
+      assertThat(backend.requests()).isEqualTo(before);
+    }
+
+    @Test
+    void busyLockWithoutWaiters_getsOneRequest_whichIsNotQueued() {
+      hold(other.lock(HOT));
+      takeAllPlaces(client, MAX);
+      long before = backend.requests();
+
+      assertThat(failureOf(call(client.lock(HOT)))).isInstanceOf(LockTimeoutException.class);
+
+      assertThat(backend.requests()).isEqualTo(before + 1);
+      assertThat(store.waiting()).isEqualTo(MAX);
+    }
+  }
+
+  /** The last place is taken while the first request of a call is in flight. */
+  @Nested
+  class AfterTheFirstAttempt {
+
+    private static final AcquireReply.Taken TAKEN = new AcquireReply.Taken(Duration.ZERO);
+
+    private final ScriptedBackend script = new ScriptedBackend();
+    private final LockClient small = limited(script, 1);
+    private final CompletableFuture<Lease> late = call(small.lock(HOT));
+    private final ScriptedBackend.Request first = script.lastRequest();
+
+    AfterTheFirstAttempt() {
+      var unused = call(small.lock("other"));
+      script.lastRequest().reply().complete(TAKEN);
+    }
+
+    private void confirmReleases() {
+      List.copyOf(script.releases).forEach(each -> each.reply().complete(ReleaseReply.GONE));
+    }
+
+    private AcquireReply.Granted grant() {
+      return new AcquireReply.Granted(1, runtime.nanoTime());
+    }
+
+    @Test
+    void refusedRequest_isWithdrawn_andThenRepeatedWithoutAWaitTime() {
+      first.reply().complete(TAKEN);
+      assertThat(script.lastRelease().key()).isEqualTo(first.key());
+      assertThat(script.requests).hasSize(2);
+
+      confirmReleases();
+
+      assertThat(script.lastRequest().key().lockName()).isEqualTo(HOT);
+      assertThat(script.lastRequest().key().waitTime()).isZero();
+      assertThat(script.lastRequest().key()).isNotEqualTo(first.key());
+    }
+
+    @Test
+    void retainedLock_isRecalled() {
+      first.reply().complete(TAKEN);
+      confirmReleases();
+      script.lastRequest().reply().complete(TAKEN.queued());
+
+      script.lastRequest().listener().granted(grant());
+
+      runtime.granted(late);
+    }
+
+    @Test
+    void collision_isRepeated() {
+      AcquireReply collision = new AcquireReply.Taken(MOMENT, () -> "", false, "", true);
+      first.reply().complete(collision);
+      confirmReleases();
+      script.lastRequest().reply().complete(collision);
+      runtime.advance(MOMENT);
+
+      script.lastRequest().reply().complete(grant());
+
+      runtime.granted(late);
+    }
+
+    @Test
+    void grantToTheWithdrawnRequest_isReleased_andStartsNoLease() {
+      first.reply().complete(TAKEN);
+      int releases = script.releases.size();
+
+      first.listener().granted(grant());
+
+      assertThat(late).isNotDone();
+      assertThat(small.admin().localLeases()).isEmpty();
+      assertThat(script.releases).hasSize(releases + 1);
+    }
+
+    @Test
+    void failure_endsTheCall() {
+      first.reply().completeExceptionally(BackendException.transientFailure("no reply", null));
+
+      assertThat(failureOf(late)).isInstanceOf(LockUnavailableException.class);
+      assertThat(script.lastRelease().key()).isEqualTo(first.key());
+      assertThat(placesOf(small)).isOne();
+    }
+  }
+
+  @Nested
+  class InAnOutage {
+
+    private List<CompletableFuture<Lease>> callsForDifferentLocks(int count) {
+      return IntStream.range(0, count).mapToObj(i -> call(client.lock("order:" + i))).toList();
+    }
+
+    @Test
+    void callsForDifferentLocks_getHalfOfThePlaces_andOutlastIt() {
+      backend.inject(Fault.FAILS);
+      List<CompletableFuture<Lease>> calls = callsForDifferentLocks(100);
+      runtime.advance(Duration.ofSeconds(5));
+      assertThat(waiting(calls)).isEqualTo(HALF);
+
+      backend.inject(Fault.NONE);
+      runtime.advance(Duration.ofSeconds(1));
+
+      calls.subList(0, HALF).forEach(runtime::granted);
+    }
+
+    @Test
+    void callsBehindAFailedRequest_countAsWaitingForTheBackend() {
+      backend.inject(Fault.FAILS);
+      assertThat(waiting(calls(client.lock(HOT), 100))).isEqualTo(HALF);
+
+      assertThat(waiting(callsForDifferentLocks(10))).isZero();
+    }
+
+    @Test
+    void callWithoutAPlace_failsAsUnavailable_andNamesTheLimit() {
+      backend.inject(Fault.FAILS);
+
+      assertThat(failureOf(callsForDifferentLocks(HALF + 1).get(HALF)))
+          .isInstanceOf(LockUnavailableException.class)
+          .hasMessageContaining("The call did not wait")
+          .hasMessageContaining("its limit is 12")
+          .hasCauseInstanceOf(BackendException.class);
+    }
+
+    @Test
+    void callWithoutAPlace_ignoresItsRetryTime() {
+      takeAllPlaces(client, MAX);
+      backend.inject(Fault.FAILS);
+      LockOptions retrying = LockOptions.builder().retryTime(Duration.ofMinutes(1)).build();
+
+      assertThat(failureOf(call(client.lock(HOT, retrying))))
+          .isInstanceOf(LockUnavailableException.class);
+    }
+
+    @Test
+    void permanentFailure_doesNotNameTheLimit() {
+      takeAllPlaces(client, MAX);
+      backend.inject(Fault.FAILS_PERMANENTLY);
+
+      assertThat(failureOf(call(client.lock(HOT)))).message().doesNotContain("limit");
+    }
+
+    @Test
+    void callWithoutAPlace_justAfterIt_getsItsFreeLock() {
+      backend.inject(Fault.FAILS);
+      calls(client.lock(HOT), HALF);
+      backend.inject(Fault.NONE);
+
+      runtime.granted(call(client.lock(HOT)));
+    }
+
+    @Test
+    void callWithoutAPlace_justAfterIt_findsABusyLockTakenAndNotUnavailable() {
+      hold(other.lock(HOT));
+      backend.inject(Fault.FAILS);
+      calls(client.lock(HOT), HALF);
+      backend.inject(Fault.NONE);
+
+      assertThat(failureOf(call(client.lock(HOT)))).isInstanceOf(LockTimeoutException.class);
+    }
+
+    @Test
+    void refusalFromBeforeIt_isNotRepeated() {
+      hold(other.lock(HOT));
+      calls(client.lock(HOT), HALF);
+      backend.inject(Fault.FAILS);
+      runtime.advance(Duration.ofSeconds(2));
+
+      assertThat(failureOf(call(client.lock(HOT)))).isInstanceOf(LockUnavailableException.class);
+    }
+
+    @Test
+    void freeLock_whileAnotherShardIsSilent_isGranted() {
+      SlowBackend shards = new SlowBackend(runtime, store);
+      shards.isSilent = name -> name.startsWith("down:");
+      LockClient sharded = limited(shards.backend(), MAX);
+      IntStream.range(0, 30).forEach(i -> calls(sharded.lock("down:" + i), 1));
+      runtime.advance(Duration.ofSeconds(2));
+      assertThat(placesOf(sharded)).isEqualTo(HALF);
+
+      CompletableFuture<Lease> free = call(sharded.lock("up"));
+      runtime.advance(MOMENT);
+
+      runtime.granted(free);
+    }
+  }
+
+  @Nested
+  class Exemptions {
+
+    @Test
+    void waitOfAnHour_needsNoPlace() {
+      hold(other.lock(HOT));
+      takeAllPlaces(client, MAX);
+      LockOptions hour = LockOptions.builder().waitTime(Duration.ofHours(1)).build();
+
+      assertThat(waiting(calls(client.lock(HOT, hour), 20))).isEqualTo(20);
+      assertThat(placesOf(client)).isEqualTo(MAX);
+    }
+
+    @Test
+    void waitsOfAnHour_doNotLengthenTheQueue() {
+      hold(other.lock(HOT));
+      calls(client.lock(HOT, LockOptions.builder().waitTime(Duration.ofHours(1)).build()), 20);
+
+      assertThat(waiting(calls(client.lock(HOT), 100))).isEqualTo(HALF);
+    }
+
+    @Test
+    void waitOfLessThanAnHour_needsAPlace() {
+      hold(other.lock(HOT));
+      takeAllPlaces(client, MAX);
+      Duration almost = Duration.ofHours(1).minusMillis(1);
+
+      assertThat(client.lock(HOT).tryAcquireAsync(almost).toCompletableFuture()).isDone();
+    }
+
+    @Test
+    void multiLockWithAWaitOfAnHour_needsNoPlaceForALaterPart() {
+      Lease first = hold(other.lock("a"));
+      hold(other.lock("b"));
+      takeAllPlaces(client, MAX);
+      LockOptions hour = LockOptions.builder().waitTime(Duration.ofHours(1)).build();
+      CompletableFuture<Lease> both = call(client.multiLock(List.of("a", "b"), hour));
+      runtime.advance(Duration.ofSeconds(1));
+
+      first.release();
+
+      assertThat(both).isNotDone();
+    }
+
+    @Test
+    void callWithOnlyARetryTime_retriesWithoutAPlace() {
+      takeAllPlaces(client, MAX);
+      backend.inject(Fault.FAILS);
+      LockOptions retrying =
+          LockOptions.builder().waitTime(Duration.ZERO).retryTime(Duration.ofSeconds(5)).build();
+      CompletableFuture<Lease> call = call(client.lock(HOT, retrying));
+
+      backend.inject(Fault.NONE);
+      runtime.advance(Duration.ofSeconds(1));
+
+      runtime.granted(call);
+    }
+  }
+
+  @Nested
+  class MultiLocks {
+
+    private final LockClient small = limited(backend, 1);
+
+    @Test
+    void multiLock_keepsItsPlaceForTheNextPart_untilItEnds() {
+      Lease first = hold(other.lock("a"));
+      Lease second = hold(other.lock("b"));
+      CompletableFuture<Lease> both = call(small.multiLock(List.of("a", "b")));
+
+      first.release();
+      assertThat(both).isNotDone();
+      assertThat(placesOf(small)).isOne();
+
+      second.release();
+      runtime.granted(both);
+      assertThat(placesOf(small)).isZero();
+    }
+
+    @Test
+    void multiLockWithoutAPlace_releasesItsFreeParts() {
+      hold(other.lock("b"));
+      takeAllPlaces(small, 1);
+
+      assertThat(failureOf(call(small.multiLock(List.of("a", "b")))))
+          .hasMessageStartingWith("Lock 'b' is held")
+          .hasMessageContaining("did not wait");
+      assertThat(store.isHeld("a")).isFalse();
+    }
+  }
+
+  @Nested
+  class Places {
+
+    private final List<CompletableFuture<Lease>> waiters = new ArrayList<>();
+
+    Places() {
+      hold(other.lock(HOT));
+      hold(other.readWriteLock(HOT).writeLock());
+      waiters.addAll(calls(client.lock(HOT), 2));
+      waiters.addAll(calls(client.readWriteLock(HOT).readLock(), 2));
+      waiters.add(call(client.multiLock(List.of("a", HOT))));
+      assertThat(placesOf(client)).isEqualTo(5);
+    }
+
+    @Test
+    void areFreeAfterTimeouts() {
+      runtime.advance(DEFAULTS.waitTime().plusSeconds(1));
+
+      assertThat(placesOf(client)).isZero();
+    }
+
+    @Test
+    void areFreeAfterCancellations() {
+      waiters.forEach(waiter -> waiter.cancel(false));
+
+      assertThat(placesOf(client)).isZero();
+    }
+
+    @Test
+    void areFreeAfterPermanentFailures() {
+      backend.inject(Fault.FAILS_PERMANENTLY);
+      runtime.advance(Duration.ofSeconds(5));
+
+      assertThat(placesOf(client)).isZero();
+    }
+
+    @Test
+    void areFreeAfterAShutdown() {
+      ClientShutdown.of(client).orElseThrow().abandon();
+
+      assertThat(placesOf(client)).isZero();
+    }
+  }
+}
