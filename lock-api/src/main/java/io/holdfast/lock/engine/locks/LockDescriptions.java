@@ -70,7 +70,7 @@ record LockDescriptions(NamedLocks all, LatchWaiters latchWaiters) {
   /**
    * Describes one lock if this client holds or retains it, otherwise returns null. Takes a constant
    * time, because any client may ask: it looks only at the oldest leases, and omits the longest
-   * wait.
+   * wait. It counts only the waiters that the backend does not know.
    */
   @Nullable LocalLock held(LockId id) {
     NamedLock lock = all.find(id.family(), id.lockName());
@@ -83,7 +83,7 @@ record LockDescriptions(NamedLocks all, LatchWaiters latchWaiters) {
     }
     return summary.hold == null
         ? null
-        : new LocalLock(id, summary.hold, lock.countWaiters(), Duration.ZERO);
+        : new LocalLock(id, summary.hold, lock.countWaitersWithoutRequest(), Duration.ZERO);
   }
 
   /** Returns the lock for which a thread waits, if there is one. */
