@@ -1,5 +1,6 @@
 package io.holdfast.examples.simulate;
 
+import io.holdfast.lock.engine.lease.WaitLimit;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -20,6 +21,7 @@ import java.util.stream.IntStream;
  * @param slowReplies whether requests arrive much faster than replies
  * @param faults in the order of time
  * @param isServerless whether the scripts of its only server can run neither TIME nor PUBLISH
+ * @param maxWaiters the limit on waiters of each client
  */
 record Schedule(
     long seed,
@@ -27,7 +29,8 @@ record Schedule(
     int scale,
     boolean slowReplies,
     List<Planned> faults,
-    boolean isServerless) {
+    boolean isServerless,
+    int maxWaiters) {
 
   private static final int QUORUM = 5;
   static final int CLIENTS = 4;
@@ -53,7 +56,7 @@ record Schedule(
   private static final Duration LEASE_TIME = Duration.ofMillis(60);
 
   Schedule(long seed, Kind kind, int scale, boolean slowReplies, List<Planned> faults) {
-    this(seed, kind, scale, slowReplies, faults, false);
+    this(seed, kind, scale, slowReplies, faults, false, WaitLimit.NONE);
   }
 
   /** The kinds of schedules, by their faults. */
@@ -374,7 +377,40 @@ record Schedule(
     Schedule usual = ofOneServer(seed);
     // A short lease could expire between two polls, and its waiter would then lose its turn.
     int scale = usual.kind == Kind.ONE_SERVER_CALM ? MEDIUM : usual.scale;
-    return new Schedule(seed, usual.kind, scale, false, usual.faults, true);
+    return new Schedule(seed, usual.kind, scale, false, usual.faults, true, WaitLimit.NONE);
+  }
+
+  /**
+   * Returns the schedule of a seed whose clients have a small limit on waiters: on one server, on a
+   * quorum or in a move. A schedule in which every call must be able to wait is replaced by one
+   * without faults.
+   */
+  static Schedule ofLimitedWaiters(long seed) {
+    SplittableRandom random = new SplittableRandom(seed ^ 0xA0761D6478BD642FL);
+    Schedule usual =
+        switch (random.nextInt(8)) {
+          case 0 -> MovePlan.schedule(seed);
+          case 1, 2 -> of(seed, /* beyond= */ false);
+          case 3 -> ofQuorumKinds(seed);
+          default -> ofOneServer(seed);
+        };
+    List<Kind> kinds =
+        List.of(Kind.STORM, Kind.ONE_SERVER, Kind.READERS, Kind.PERMITS, Kind.MOVING);
+    if (!kinds.contains(usual.kind) || usual.isRollingRestart()) {
+      usual = new Schedule(seed, Kind.ONE_SERVER, 1, false, List.of());
+    }
+    return new Schedule(
+        seed,
+        usual.kind,
+        usual.scale,
+        usual.slowReplies,
+        usual.faults,
+        false,
+        random.nextInt(1, 4));
+  }
+
+  boolean isLimited() {
+    return maxWaiters != WaitLimit.NONE;
   }
 
   /** Returns whether the server reports changed keys. Half of those without TIME do not. */
@@ -621,6 +657,7 @@ record Schedule(
 
   /** Returns a copy without some of its faults. */
   Schedule with(List<Planned> fewer) {
-    return new Schedule(seed, kind, scale, slowReplies, List.copyOf(fewer), isServerless);
+    return new Schedule(
+        seed, kind, scale, slowReplies, List.copyOf(fewer), isServerless, maxWaiters);
   }
 }

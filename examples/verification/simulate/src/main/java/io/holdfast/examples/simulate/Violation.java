@@ -64,6 +64,8 @@ record Violation(Invariant invariant, long atNanos, String detail) {
      * Each reply has all runs of a job that earlier replies had, so no time of the job runs twice.
      */
     RECORD_KEEPS_RUNS,
+    /** No more calls have a place than the limit on waiters, and all places are free at the end. */
+    NO_PLACE_LOST,
     /** A closed client leaves no timer. */
     NO_TIMER_LEFT,
     /** A closed client leaves no connection, and so no subscription. */

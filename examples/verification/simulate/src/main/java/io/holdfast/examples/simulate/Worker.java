@@ -6,7 +6,9 @@ import io.holdfast.lock.LockClient;
 import io.holdfast.lock.LockOptions;
 import io.holdfast.lock.LockTimeoutException;
 import io.holdfast.lock.ReleaseResult;
+import io.holdfast.lock.engine.lease.WaitLimit;
 import io.holdfast.lock.engine.locks.JobRecords;
+import io.holdfast.lock.engine.locks.LockFactory;
 import io.holdfast.lock.redlock.RedLockClient;
 import io.holdfast.lock.spi.LockKind;
 import java.time.Duration;
@@ -27,12 +29,14 @@ final class Worker {
   private static final long CALLBACK_NANOS = MILLI;
   private static final long HOLDER_LOOKUP_NANOS = 100 * MILLI;
   private static final int LONG_LEASE_FACTOR = 4;
+  private static final int CALLS_WITH_A_LIMIT = 5;
 
   private final String name;
   private final String signature;
   private final Machine machine;
   private final List<Link> links;
   private final LockClient locks;
+  private final WaitLimit waitLimit;
   private final World world;
   private final SplittableRandom random;
   private final boolean isRetaining;
@@ -58,6 +62,8 @@ final class Worker {
     this.machine = machine;
     this.links = links;
     this.locks = locks;
+    this.waitLimit = LockFactory.waitLimitOf(locks.admin());
+    waitLimit.setMax(world.schedule().maxWaiters());
     this.world = world;
     this.random = random;
     this.isRetaining = !world.schedule().retention().isZero() && random.nextBoolean();
@@ -99,6 +105,11 @@ final class Worker {
     return waiting > 0;
   }
 
+  /** Returns the number of its calls that have a place among the waiters. */
+  int places() {
+    return waitLimit.taken();
+  }
+
   boolean uses(LockClient client) {
     return client == locks && !closed;
   }
@@ -127,8 +138,9 @@ final class Worker {
       return;
     }
     // After the masters of the quorum have been identified. On one server a client has two requests
-    // at a time.
-    for (int i = 0; i < (usesAllKinds() ? 2 : 1); i++) {
+    // at a time. With a limit on waiters, it has more calls than places.
+    int calls = world.schedule().isLimited() ? CALLS_WITH_A_LIMIT : usesAllKinds() ? 2 : 1;
+    for (int i = 0; i < calls; i++) {
       later(world.schedule().connectNanos() + random.nextLong(3 * MILLI, 8 * MILLI), this::want);
     }
     if (world.schedule().kind() == Schedule.Kind.SLOW) {
@@ -266,6 +278,7 @@ final class Worker {
             world.failOnException(
                 (lease, failure) -> {
                   waiting--;
+                  world.judgePlaces(this, world.schedule().maxWaiters());
                   world.judge().waitsNoLonger(request, lease != null);
                   long late = machine.nanoTime() - limit - lookupNanos(failure);
                   if (late > 0 && pauses == machine.pauses()) {

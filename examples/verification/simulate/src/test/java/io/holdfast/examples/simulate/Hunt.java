@@ -50,6 +50,7 @@ final class Hunt {
       case "quorum kinds" -> Schedule.ofQuorumKinds(seed);
       case "moving" -> MovePlan.schedule(seed);
       case "trouble" -> Trouble.schedule(seed);
+      case "limited" -> Schedule.ofLimitedWaiters(seed);
       default -> Schedule.of(seed, false);
     };
   }
