@@ -15,13 +15,17 @@ import io.holdfast.lock.testkit.Logback;
 import io.holdfast.lock.testkit.MemoryBackend;
 import io.holdfast.lock.testkit.MemoryBackend.Fault;
 import io.holdfast.lock.testkit.VirtualRuntime;
+import java.lang.reflect.Method;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestFactory;
 
 /** The warnings of a client whose calls wait in large numbers. */
 class OverloadLogTest {
@@ -152,6 +156,24 @@ class OverloadLogTest {
     block(99, "item", LONG);
     block(100, "item", Duration.ofHours(1));
     IntStream.range(0, 100).forEach(i -> call("item", LONG, null));
+
+    runtime.advance(Duration.ofSeconds(10));
+
+    assertThat(warnings()).isEmpty();
+  }
+
+  /** Generates no test before Java 21, which introduced virtual threads. */
+  @TestFactory
+  Stream<DynamicTest> hundredVirtualThreads_causeNoWarning() {
+    return Stream.of(Thread.class.getMethods())
+        .filter(method -> method.getName().equals("startVirtualThread"))
+        .map(start -> DynamicTest.dynamicTest("virtual threads", () -> waitOnVirtualThread(start)));
+  }
+
+  private void waitOnVirtualThread(Method start) throws ReflectiveOperationException {
+    Thread virtual = (Thread) start.invoke(null, (Runnable) () -> {});
+    hold("item");
+    IntStream.range(0, 100).forEach(i -> call("item", LONG, virtual));
 
     runtime.advance(Duration.ofSeconds(10));
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.holdfast.lock.DistributedLock;
+import io.holdfast.lock.DistributedSemaphore;
 import io.holdfast.lock.Lease;
 import io.holdfast.lock.LockClient;
 import io.holdfast.lock.LockOptions;
@@ -25,6 +26,7 @@ import io.holdfast.lock.testkit.VirtualRuntime;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -38,6 +40,8 @@ class WaitLimitTest {
   private static final int HALF = MAX / 2;
   private static final String HOT = "hot";
   private static final Duration MOMENT = Duration.ofMillis(5);
+  private static final AcquireReply COLLISION =
+      new AcquireReply.Taken(MOMENT, () -> "", /* isQueued= */ false, "", /* isCollision= */ true);
   private static final LockOptions DEFAULTS = LockOptions.defaults();
 
   private final VirtualRuntime runtime = new VirtualRuntime();
@@ -224,6 +228,33 @@ class WaitLimitTest {
     }
 
     @Test
+    void onePermit_afterARefusalOfMorePermits_isGranted() {
+      LockClient small = limited(backend, 1);
+      DistributedSemaphore semaphore = small.semaphore(HOT, 3);
+      backend.inject(Fault.DELAYS_REPLY);
+      var unused = call(semaphore.permit());
+      backend.inject(Fault.NONE);
+      assertThat(semaphore.permits(3).tryAcquireAsync(Duration.ZERO).toCompletableFuture())
+          .isCompletedWithValue(Optional.empty());
+      takeAllPlaces(small, 1);
+
+      runtime.granted(call(semaphore.permit()));
+    }
+
+    @Test
+    void lock_afterACollisionOfAnEarlierCall_isRequested() {
+      ScriptedBackend script = new ScriptedBackend();
+      DistributedLock lock = limited(script, 1).lock(HOT);
+      var unused = call(lock);
+      script.lastRequest().reply().complete(COLLISION);
+
+      CompletableFuture<Lease> later = call(lock);
+      script.lastRequest().reply().complete(new AcquireReply.Granted(1, runtime.nanoTime()));
+
+      runtime.granted(later);
+    }
+
+    @Test
     void lockThatAnotherClientRetains_isRecalled() {
       hold(other.lock(HOT, LockOptions.builder().retain(Duration.ofMinutes(1)).build())).release();
       takeAllPlaces(client, MAX);
@@ -352,10 +383,9 @@ class WaitLimitTest {
 
     @Test
     void collision_isRepeated() {
-      AcquireReply collision = new AcquireReply.Taken(MOMENT, () -> "", false, "", true);
-      first.reply().complete(collision);
+      first.reply().complete(COLLISION);
       confirmReleases();
-      script.lastRequest().reply().complete(collision);
+      script.lastRequest().reply().complete(COLLISION);
       runtime.advance(MOMENT);
 
       script.lastRequest().reply().complete(grant());
@@ -557,9 +587,12 @@ class WaitLimitTest {
       Lease second = hold(other.lock("b"));
       CompletableFuture<Lease> both = call(small.multiLock(List.of("a", "b")));
 
+      backend.inject(Fault.DELAYS_REPLY);
       first.release();
+      assertThat(placesOf(small)).as("during the first request for the next part").isOne();
+      backend.inject(Fault.NONE);
+      backend.sendDelayedReplies();
       assertThat(both).isNotDone();
-      assertThat(placesOf(small)).isOne();
 
       second.release();
       runtime.granted(both);
