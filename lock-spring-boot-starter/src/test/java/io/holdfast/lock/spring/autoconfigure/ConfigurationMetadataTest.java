@@ -26,6 +26,7 @@ class ConfigurationMetadataTest {
   private static final Set<String> WITHOUT_DEFAULT =
       Set.of(
           "holdfast.lock.max-hold",
+          "holdfast.lock.max-waiters",
           "holdfast.lock.owner",
           "holdfast.lock.accepted-mistakes",
           "holdfast.lock.redis.accepted-hazards",
