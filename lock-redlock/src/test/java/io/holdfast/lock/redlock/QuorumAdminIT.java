@@ -212,6 +212,29 @@ class QuorumAdminIT {
     }
   }
 
+  /** A master stores two or three members for each waiter. */
+  @Test
+  void message_countsEachWaiterForAPermitOnce() throws Exception {
+    Lease lease = billing.semaphore("printers", 1, PATIENT).permit().acquire();
+    for (int i = 0; i < 10; i++) {
+      operator.semaphore("printers", 1, PATIENT).permit().acquireAsync().thenAccept(Lease::release);
+    }
+    String waiters = "holdfast:{printers}:permits:waiters";
+    await().until(() -> onNode(0, redis -> redis.zcard(waiters)) >= 20);
+    LockOptions once = LockOptions.builder().waitTime(Duration.ZERO).build();
+
+    LockTimeoutException timeout =
+        repeatUntil(
+            () ->
+                catchThrowableOfType(
+                    LockTimeoutException.class,
+                    operator.semaphore("printers", 1, once).permit()::acquire),
+            found -> found.heldFor() != null);
+
+    assertThat(timeout.waiters()).isEqualTo(10);
+    lease.release();
+  }
+
   @Test
   void message_hasTheHolder() throws Exception {
     Lease lease = billing.lock("order:42").acquire();
