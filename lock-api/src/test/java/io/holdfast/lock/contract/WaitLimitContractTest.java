@@ -239,6 +239,21 @@ public abstract class WaitLimitContractTest {
   }
 
   @Test
+  void reader_withoutAPlace_justAfterTheWriter_isGranted() throws Exception {
+    DistributedLock read = Kind.READ_LOCK.of(limited, name);
+    for (int round = 0; round < 10; round++) {
+      Lease writer = Kind.WRITE_LOCK.block(other, name);
+      List<CompletableFuture<ReleaseResult>> earlier = calls(read, MAX_WAITERS / 2);
+      await().until(() -> places() == earlier.size());
+
+      writer.release();
+
+      read.acquire().release();
+      earlier.forEach(CompletableFuture::join);
+    }
+  }
+
+  @Test
   void candidate_withoutAFreePlace_waitsAndLeads() throws Exception {
     CompletableFuture<Void> firstLeads = new CompletableFuture<>();
     CompletableFuture<Void> secondLeads = new CompletableFuture<>();

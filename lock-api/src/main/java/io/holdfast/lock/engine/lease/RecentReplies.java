@@ -2,7 +2,6 @@ package io.holdfast.lock.engine.lease;
 
 import io.holdfast.lock.engine.lease.WaitLimit.Cause;
 import io.holdfast.lock.engine.runtime.TimerQueue;
-import io.holdfast.lock.spi.LockKind;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -12,10 +11,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class RecentReplies {
 
-  /** Null if the lock may be free. */
   private Outcome.@Nullable TimedOut refusal;
-
-  private int refusedPermits;
   private Cause cause = Cause.LOCK;
   private long grantedAt = TimerQueue.NEVER;
 
@@ -24,9 +20,8 @@ final class RecentReplies {
    *
    * @param mayBeFree whether perhaps no client uses the lock, as after a collision or a recall
    */
-  void onRefused(LockKind kind, Outcome.TimedOut reply, boolean mayBeFree) {
+  void onRefused(Outcome.TimedOut reply, boolean mayBeFree) {
     cause = Cause.LOCK;
-    refusedPermits = refusal == null ? kind.permits() : Math.min(refusedPermits, kind.permits());
     refusal = mayBeFree ? null : reply;
   }
 
@@ -35,14 +30,10 @@ final class RecentReplies {
     refusal = null;
   }
 
-  /**
-   * Called if the queue has further acquisitions. After a shared grant, there may be room for
-   * further holders.
-   */
-  void onGranted(LockKind kind, long now) {
+  /** Called if the queue has further acquisitions, for which this client is now a holder. */
+  void onGranted(long now) {
     cause = Cause.LOCK;
-    refusal = kind.isExclusive() ? Outcome.TimedOut.withoutReply() : null;
-    refusedPermits = 1;
+    refusal = Outcome.TimedOut.withoutReply();
     grantedAt = now;
   }
 
@@ -51,9 +42,9 @@ final class RecentReplies {
     return cause;
   }
 
-  /** Returns the last refusal if it also applies to that many permits, and otherwise null. */
-  Outcome.@Nullable TimedOut refusalOf(int permits) {
-    return refusedPermits <= permits ? refusal : null;
+  /** Returns the outcome for a lock that had a holder at the last reply, and otherwise null. */
+  Outcome.@Nullable TimedOut refusal() {
+    return refusal;
   }
 
   boolean isGrantedSince(long time) {

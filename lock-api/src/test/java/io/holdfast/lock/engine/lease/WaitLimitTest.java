@@ -193,26 +193,40 @@ class WaitLimitTest {
       assertThat(placesOf(slow)).isZero();
     }
 
-    /** No message tells the earlier readers, so one of them polls before the other. */
+    /** The earlier calls have not learned of the release yet, and leave room for another. */
     @Test
-    void reader_afterAnEarlierReaderWasGranted_isRequested() {
+    void sharedLock_justAfterItsRelease_isRequested() {
       MemoryBackend silent = new MemoryBackend(store);
       silent.notifies(false);
-      backend.notifies(false);
-      Lease writer = hold(limited(silent, MAX).readWriteLock(HOT).writeLock());
-      DistributedLock read = client.readWriteLock(HOT).readLock();
-      List<CompletableFuture<Lease>> earlier = calls(read, HALF);
-      writer.release();
-      while (!earlier.get(0).isDone()) {
-        runtime.advance(MOMENT);
-      }
+      LockClient holder = limited(silent, MAX);
+      List<Lease> held =
+          List.of(
+              hold(holder.readWriteLock(HOT).writeLock()),
+              hold(holder.semaphore(HOT, 3).permits(3)));
+      List<DistributedLock> shared =
+          List.of(client.readWriteLock(HOT).readLock(), client.semaphore(HOT, 3).permit());
+      shared.forEach(lock -> calls(lock, 2));
       takeAllPlaces(client, MAX);
+      held.forEach(Lease::release);
+
+      for (DistributedLock lock : shared) {
+        long before = backend.requests();
+        var unused = call(lock);
+        assertThat(backend.requests()).isGreaterThan(before);
+      }
+    }
+
+    @Test
+    void unfairReader_behindAWaitingWriter_isRequested() {
+      LockClient small = limited(backend, 1);
+      hold(other.readWriteLock(HOT).readLock());
+      var unused = call(small.readWriteLock(HOT).writeLock());
       long before = backend.requests();
 
-      var unused = call(read);
+      var unusedToo =
+          call(small.readWriteLock(HOT, LockOptions.builder().fair(false).build()).readLock());
 
-      assertThat(waiting(earlier)).isPositive();
-      assertThat(backend.requests()).isGreaterThan(before);
+      assertThat(backend.requests()).isEqualTo(before + 1);
     }
 
     @Test
@@ -449,7 +463,7 @@ class WaitLimitTest {
 
       assertThat(failureOf(callsForDifferentLocks(HALF + 1).get(HALF)))
           .isInstanceOf(LockUnavailableException.class)
-          .hasMessageContaining("The call did not wait")
+          .hasMessageContaining("The call was not retried")
           .hasMessageContaining("its limit is 12")
           .hasCauseInstanceOf(BackendException.class);
     }
@@ -499,6 +513,19 @@ class WaitLimitTest {
       runtime.advance(Duration.ofSeconds(2));
 
       assertThat(failureOf(call(client.lock(HOT)))).isInstanceOf(LockUnavailableException.class);
+    }
+
+    @Test
+    void freeLock_besideAHotLockOnASilentShard_isNotDelayed() {
+      SlowBackend shards = new SlowBackend(runtime, store);
+      shards.isSilent = HOT::equals;
+      LockClient sharded = limited(shards.backend(), MAX);
+      calls(sharded.lock(HOT), 300);
+
+      CompletableFuture<Lease> free = call(sharded.lock("up"));
+      runtime.advance(MOMENT);
+
+      runtime.granted(free);
     }
 
     @Test
