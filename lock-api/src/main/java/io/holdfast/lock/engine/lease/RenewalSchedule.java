@@ -12,16 +12,17 @@ import java.time.Duration;
  * renewal is due after a third of the lease time. These are all states:
  *
  * <pre>
- * state      the lease is  next request, in lease times  when sent  if confirmed  if failed
- * CONFIRMED  HELD          1/3 after the confirmed one   RENEWING
- * RENEWING   HELD          1/6 after the one in flight   RETRYING   CONFIRMED     FAILED
- * FAILED     AT_RISK       1/15 after the failure        RETRYING
- * RETRYING   AT_RISK       1/6 after the one in flight   RETRYING   CONFIRMED     FAILED
+ *                      the next request is sent after           the next state, after
+ * state      lease     this part of the lease time           a request  a success  a failure
+ * CONFIRMED  HELD      1/3, from the confirmed request       RENEWING   CONFIRMED  FAILED
+ * RENEWING   HELD      1/6, from the request in flight       RETRYING   CONFIRMED  FAILED
+ * FAILED     AT_RISK   1/15, from the failure                RETRYING   CONFIRMED  FAILED
+ * RETRYING   AT_RISK   1/6, from the request in flight       RETRYING   CONFIRMED  FAILED
  * </pre>
  *
- * <p>A late reply to an earlier request has the same effect in CONFIRMED and FAILED. In any state,
- * the lease is lost when {@link #validUntil} has passed. {@link ManagedLease} compares that time
- * with the clock, so a loss needs no reply.
+ * <p>In any state, the lease is lost when {@link #validUntil} has passed. {@link ManagedLease}
+ * compares that time with the clock, so a loss needs no reply. The lease is lost sooner if a reply
+ * says that the lock is gone or has another holder: see {@link io.holdfast.lock.LossReason}.
  *
  * <p>Two subclasses add to this life cycle, and override nothing: {@link VerificationSchedule} and
  * {@link AdjustableSchedule}. They are subclasses so that a held lease needs only one object.
@@ -34,8 +35,8 @@ abstract class RenewalSchedule {
   /**
    * The number of renewal times in each period. Renewals are aligned to them, so that grants are
    * renewed in batches; the first renewal can come up to half a period early. A server needs less
-   * CPU time for a few long series of batches than for many short ones; with one time, more of the
-   * leases that end soon would be renewed first.
+   * CPU time for a few long series of batches than for many short ones. With only one renewal time,
+   * more short leases would be renewed although their holders are about to release them.
    */
   private static final int RENEWAL_SLOTS_PER_PERIOD = 2;
 
