@@ -39,7 +39,7 @@ record BusyService(String what, int items, int ordersPerSecond, Duration waitTim
   static final BusyService ONE_ITEM = new BusyService("one hot lock", 1, 400, SLOW, false);
   static final BusyService FIVE_ITEMS = new BusyService("five hot locks", 5, 1_000, SLOW, false);
   static final BusyService OUTAGE =
-      new BusyService("a frozen Redis", Integer.MAX_VALUE, 40, Duration.ofSeconds(10), true);
+      new BusyService("a frozen Redis", Integer.MAX_VALUE, 40, Duration.ofSeconds(30), true);
 
   private static final Library LIMITED =
       new Library(
@@ -80,7 +80,7 @@ record BusyService(String what, int items, int ordersPerSecond, Duration waitTim
     Effort effort = lab.effort();
     Duration time = effort == Effort.SMOKE ? effort.slice : effort.watched;
     Series slowPages = new Series(title() + ": pages that waited for over a second", "%");
-    Series orders = new Series(title() + ": orders done", "orders/s");
+    Series orders = new Series(title() + ": orders done", "orders");
     Rounds.interleave(
         effort == Effort.FULL ? MOST_ROUNDS : 1,
         LIBRARIES,
@@ -89,7 +89,7 @@ record BusyService(String what, int items, int ordersPerSecond, Duration waitTim
             Traffic traffic = new Traffic(name -> library.lock().apply(subject, name));
             traffic.run(lab.real(), time);
             slowPages.add(library.name(), traffic.slowPagesPercent());
-            orders.add(library.name(), traffic.ordersDone * 1e9 / time.toNanos());
+            orders.add(library.name(), traffic.ordersDone);
           }
         });
     report.add(slowPages);
@@ -140,7 +140,7 @@ record BusyService(String what, int items, int ordersPerSecond, Duration waitTim
         ordersDone = done.get();
         Pause.of(time.compareTo(SLOW) < 0 ? time : SLOW); // Then the last page is slow too.
       } finally {
-        isOver = true;
+        isOver = !isFrozen; // The orders of an outage may still be done after it.
         if (isFrozen) {
           server.resume();
         }
@@ -149,7 +149,7 @@ record BusyService(String what, int items, int ordersPerSecond, Duration waitTim
       if (!threads.awaitTermination(1, TimeUnit.MINUTES)) {
         throw new IllegalStateException("some orders did not end");
       }
-      ordersDone = isFrozen ? done.get() : ordersDone; // Those that have outlasted the outage.
+      ordersDone = isFrozen ? done.get() : ordersDone;
     }
 
     private void arrive(Duration time) throws InterruptedException {
