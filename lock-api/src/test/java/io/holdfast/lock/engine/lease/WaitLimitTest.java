@@ -359,6 +359,7 @@ class WaitLimitTest {
     private final ScriptedBackend.Request first = script.lastRequest();
 
     AfterTheFirstAttempt() {
+      script.isRetaining = true;
       var unused = call(small.lock("other"));
       script.lastRequest().reply().complete(TAKEN);
     }
@@ -385,6 +386,19 @@ class WaitLimitTest {
     }
 
     @Test
+    void refusedRequest_whereNoLockIsRetained_isWithdrawn_andNotRepeated() {
+      script.isRetaining = false;
+
+      first.reply().complete(TAKEN);
+
+      assertThat(failureOf(late)).hasMessageContaining("The call did not wait");
+      assertThat(script.releases)
+          .extracting(ScriptedBackend.Release::key)
+          .containsExactly(first.key());
+      assertThat(script.requests).hasSize(2);
+    }
+
+    @Test
     void retainedLock_isRecalled() {
       first.reply().complete(TAKEN);
       confirmReleases();
@@ -398,6 +412,7 @@ class WaitLimitTest {
     @Test
     void collision_isRepeated() {
       first.reply().complete(COLLISION);
+      runtime.advance(MOMENT);
       confirmReleases();
       script.lastRequest().reply().complete(COLLISION);
       runtime.advance(MOMENT);
