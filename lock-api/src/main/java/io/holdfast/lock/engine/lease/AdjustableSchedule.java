@@ -121,7 +121,7 @@ final class AdjustableSchedule extends VerificationSchedule {
     }
     onConfirmed(sentAt, currentTime());
     if (pendingChange() != null) {
-      requestAt(times().nextRenewalAt(nextRequestAt(), now));
+      moveRequestTo(times().nextRenewalAt(nextRequestAt(), now));
     }
     endVerification(now, /* hasFailed= */ false);
   }
@@ -211,7 +211,7 @@ final class AdjustableSchedule extends VerificationSchedule {
       before = LeaseTimes.of(leaseTime);
     }
     replaceTimes(before.changed(leaseTime, hasLostReply, done), after);
-    requestAt(now);
+    moveRequestTo(now);
   }
 
   /**
@@ -304,7 +304,7 @@ final class AdjustableSchedule extends VerificationSchedule {
   /** Returns the start of the next lease. A lease time that was shortened is restored now. */
   AcquireReply.Granted startNext(long now) {
     if (reuse.restore()) {
-      requestAt(now);
+      moveRequestTo(now);
     }
     return reuse.next(now);
   }

@@ -5,38 +5,42 @@ import io.holdfast.lock.spi.LockBackend;
 import java.time.Duration;
 
 /**
- * When a grant expires, and when the {@link Watchdog} renews it.
+ * When a grant expires, and when the {@link Watchdog} renews it. A grant is the backend's promise
+ * of a lock, and a lease is the application's use of that grant.
  *
  * <p>A grant is valid for its lease time, less a margin for clock drift. That time counts from when
  * the last confirmed request was sent, because the backend's own count cannot begin earlier. A
- * renewal is due after a third of the lease time. These are all states:
+ * renewal is due after a third of the lease time at the latest. These are all the states:
  *
  * <pre>
- *                      the next request is sent after           the next state, after
- * state      lease     this part of the lease time           a request  a success  a failure
- * CONFIRMED  HELD      1/3, from the confirmed request       RENEWING   CONFIRMED  FAILED
- * RENEWING   HELD      1/6, from the request in flight       RETRYING   CONFIRMED  FAILED
- * FAILED     AT_RISK   1/15, from the failure                RETRYING   CONFIRMED  FAILED
- * RETRYING   AT_RISK   1/6, from the request in flight       RETRYING   CONFIRMED  FAILED
+ * state     | lease   | next request, in lease times    | if sent  | if confirmed | if failed
+ * CONFIRMED | HELD    | 1/3 after the confirmed request | RENEWING | CONFIRMED    | FAILED
+ * RENEWING  | HELD    | 1/6 after the request in flight | RETRYING | CONFIRMED    | FAILED
+ * FAILED    | AT_RISK | 1/15 after the failure          | RETRYING | CONFIRMED    | FAILED
+ * RETRYING  | AT_RISK | 1/6 after the request in flight | RETRYING | CONFIRMED    | FAILED
  * </pre>
+ *
+ * <p>A request fails with an error or a timeout. One that was repeated can still end, so a result
+ * can arrive in any state.
  *
  * <p>In any state, the lease is lost when {@link #validUntil} has passed. {@link ManagedLease}
  * compares that time with the clock, so a loss needs no reply. The lease is lost sooner if a reply
  * says that the lock is gone or has another holder: see {@link io.holdfast.lock.LossReason}.
  *
- * <p>Two subclasses add to this life cycle, and override nothing: {@link VerificationSchedule} and
- * {@link AdjustableSchedule}. They are subclasses so that a held lease needs only one object.
+ * <p>{@link VerificationSchedule} extends this class with earlier requests that verify the lock.
+ * {@link AdjustableSchedule} extends that one with lease times that change, and calls the methods
+ * below. Neither overrides any of them: they are subclasses so that a grant needs only one object.
  *
- * <p>Sends nothing. Guarded by the monitor of its lock; leases read the volatile fields without it.
- * Times are nanoseconds of the monotonic clock.
+ * <p>Sends nothing. Guarded by the monitor of its {@link NamedLock}; leases read the volatile
+ * fields without it. Times are nanoseconds of the monotonic clock.
  */
 abstract class RenewalSchedule {
 
   /**
-   * The number of renewal times in each period. Renewals are aligned to them, so that grants are
-   * renewed in batches; the first renewal can come up to half a period early. A server needs less
-   * CPU time for a few long series of batches than for many short ones. With only one renewal time,
-   * more short leases would be renewed although their holders are about to release them.
+   * A period is a third of the lease time. Renewals are moved forward to the start of a slot, so
+   * that grants are renewed in batches; the first renewal can come up to half a period early. With
+   * more slots, a server would need more CPU time for the smaller batches. With only one, more
+   * leases would be renewed just before their holders release them.
    */
   private static final int RENEWAL_SLOTS_PER_PERIOD = 2;
 
@@ -49,7 +53,7 @@ abstract class RenewalSchedule {
 
   final LockOptions options;
 
-  /** The lease time of the options less its drift. Stored, so that a renewal allocates no drift. */
+  /** The lease time of the options less its drift. Stored, so that a renewal allocates less. */
   private final long usualValidityNanos;
 
   private volatile State state;
@@ -67,7 +71,7 @@ abstract class RenewalSchedule {
 
   // ---- when to renew
 
-  /** Schedules the next renewal, a third of the lease time after the confirmed request. */
+  /** Schedules the next renewal. The caller also has to {@link #extend} the grant. */
   final void onConfirmed(long sentAt, Duration leaseTime) {
     long period = leaseTime.toNanos() / 3;
     long due = sentAt + period;
@@ -89,7 +93,7 @@ abstract class RenewalSchedule {
   }
 
   /** Moves the next request. If one is in flight, its reply schedules the next one instead. */
-  final void requestAt(long time) {
+  final void moveRequestTo(long time) {
     nextRequestAt = isRequestInFlight() ? nextRequestAt : time;
   }
 
@@ -107,7 +111,7 @@ abstract class RenewalSchedule {
     return current == State.FAILED || current == State.RETRYING;
   }
 
-  /** Returns whether a later request is already confirmed, which can happen on a quorum. */
+  /** Returns whether a reply must be ignored, because a later request is already confirmed. */
   final boolean isOvertaken(long sentAt) {
     return sentAt - confirmedSentAt < 0;
   }

@@ -5,7 +5,7 @@ import io.holdfast.lock.spi.LockBackend;
 import java.time.Duration;
 
 /**
- * When to verify that nobody else has changed a lock. Each renewal verifies the lock, so a
+ * When to verify that no other client has changed a lock. Each renewal verifies the lock, so a
  * verification only makes the next request earlier. A grant that is not renewed gets a request that
  * extends nothing.
  */
@@ -56,7 +56,7 @@ abstract class VerificationSchedule extends RenewalSchedule {
   private void verifyAt(long time) {
     isNeeded = true;
     if (!isRenewed() || time - nextRequestAt() < 0) {
-      requestAt(time);
+      moveRequestTo(time);
     }
   }
 
