@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.platform.engine.support.descriptor.ClassSource;
 
 class AwaitilityDefaultsTest {
 
@@ -23,6 +24,11 @@ class AwaitilityDefaultsTest {
         .until(() -> delays.size() == 2);
 
     assertThat(delays).containsExactly(Duration.ZERO, Duration.ofMillis(1), Duration.ofMillis(2));
+  }
+
+  @Test
+  void classOfAnotherProject_doesNotActivateTheSettings() {
+    assertThat(new AwaitilityDefaults().isOwn(ClassSource.from(String.class))).isFalse();
   }
 
   @Test
