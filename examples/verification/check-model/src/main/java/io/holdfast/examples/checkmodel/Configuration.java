@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -25,6 +26,7 @@ final class Configuration {
 
   private final Map<String, String> constants = new LinkedHashMap<>(Map.of("None", "None"));
   private final List<String> otherLines = new ArrayList<>();
+  private final Set<String> ofFile;
 
   /**
    * Parses a configuration. Of several values for one constant, the last one counts.
@@ -34,6 +36,7 @@ final class Configuration {
    */
   Configuration(List<String> file, List<String> arguments) {
     file.forEach(this::add);
+    ofFile = Set.copyOf(constants.keySet());
     for (String argument : arguments) {
       if (!CONSTANT.matcher(argument).matches() && !INVARIANTS.matcher(argument).matches()) {
         throw new IllegalArgumentException("expected CONSTANT=VALUE, was '" + argument + "'");
@@ -105,6 +108,11 @@ final class Configuration {
       throw new IllegalArgumentException("the configuration has no value for " + set);
     }
     return List.of(value.replaceAll("[{}\\s]", "").split(",", -1));
+  }
+
+  /** Returns the constants that only the arguments have. TLC ignores one that is misspelled. */
+  List<String> addedConstants() {
+    return constants.keySet().stream().filter(name -> !ofFile.contains(name)).toList();
   }
 
   /** Returns the file that TLC reads. */
