@@ -28,7 +28,7 @@ import java.time.Duration;
  * says that the lock is gone or has another holder: see {@link io.holdfast.lock.LossReason}.
  *
  * <p>{@link VerificationSchedule} extends this class with earlier requests that verify the lock.
- * {@link AdjustableSchedule} extends that one with lease times that change, and calls the methods
+ * Its subclass {@link AdjustableSchedule} adds lease times that change, and calls the methods
  * below. Neither overrides any of them: they are subclasses so that a grant needs only one object.
  *
  * <p>Sends nothing. Guarded by the monitor of its {@link NamedLock}; leases read the volatile
