@@ -6,7 +6,6 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -26,7 +25,7 @@ final class Configuration {
 
   private final Map<String, String> constants = new LinkedHashMap<>(Map.of("None", "None"));
   private final List<String> otherLines = new ArrayList<>();
-  private final Set<String> ofFile;
+  private final List<String> warnings = new ArrayList<>();
 
   /**
    * Parses a configuration. Of several values for one constant, the last one counts.
@@ -36,17 +35,11 @@ final class Configuration {
    */
   Configuration(List<String> file, List<String> arguments) {
     file.forEach(this::add);
-    ofFile = Set.copyOf(constants.keySet());
-    for (String argument : arguments) {
-      if (!CONSTANT.matcher(argument).matches() && !INVARIANTS.matcher(argument).matches()) {
-        throw new IllegalArgumentException("expected CONSTANT=VALUE, was '" + argument + "'");
-      }
-      add(argument);
-    }
+    arguments.forEach(this::addArgument);
     if (otherLines.stream().noneMatch(INVARIANTS.asMatchPredicate())) {
       throw new IllegalArgumentException("the configuration has no INVARIANTS");
     }
-    constants.forEach(Configuration::requireValid);
+    constants.replaceAll(this::validated);
     renameToModelValues("Nodes", "n", List.of());
     renameToModelValues("Clients", "c", names("Nodes"));
     for (String line : DEFAULTS) {
@@ -66,12 +59,26 @@ final class Configuration {
     }
   }
 
-  private static void requireValid(String name, String value) {
-    switch (name) {
+  private void addArgument(String argument) {
+    Matcher constant = CONSTANT.matcher(argument);
+    if (constant.matches()) {
+      if (!constants.containsKey(constant.group(1))) {
+        // TLC ignores a constant that is misspelled.
+        warnings.add("the file has no constant " + constant.group(1));
+      }
+    } else if (argument.isBlank()) {
+      warnings.add("an empty argument is ignored");
+    } else if (!INVARIANTS.matcher(argument).matches()) {
+      throw new IllegalArgumentException("expected CONSTANT=VALUE, was '" + argument + "'");
+    }
+    add(argument);
+  }
+
+  private String validated(String name, String value) {
+    return switch (name) {
       case "Clients", "Nodes" ->
           require(name, value, "\\{\\s*\\w+(\\s*,\\s*\\w+)*\\s*}", "a set of names, as {a, b, c}");
-      case "RejectsGaps", "AwaitsMajority", "Fenced", "Forced" ->
-          require(name, value, "TRUE|FALSE", "TRUE or FALSE");
+      case "RejectsGaps", "AwaitsMajority", "Fenced", "Forced" -> flag(name, value);
       case "Majority",
           "Lease",
           "Drift",
@@ -82,15 +89,24 @@ final class Configuration {
           "MaxToken",
           "MaxRestarts" ->
           require(name, value, "\\d+", "a whole number, 0 or more");
-      default -> {} // The model may have been changed, so TLC decides.
-    }
+      default -> value; // The model may have been changed, so TLC decides.
+    };
   }
 
-  private static void require(String name, String value, String pattern, String description) {
+  private String flag(String name, String value) {
+    if (!value.equals("FALSE") && value.matches("(?i)false|no|off|0")) {
+      warnings.add("%s=%s is read as FALSE, which is how TLC spells it".formatted(name, value));
+      return "FALSE";
+    }
+    return require(name, value, "TRUE|FALSE", "TRUE or FALSE");
+  }
+
+  private static String require(String name, String value, String pattern, String description) {
     if (!value.matches(pattern)) {
       throw new IllegalArgumentException(
           "%s must be %s, was '%s'".formatted(name, description, value));
     }
+    return value;
   }
 
   /** TLC's symmetry needs names that are not numbers, and that belong to only one set. */
@@ -110,9 +126,9 @@ final class Configuration {
     return List.of(value.replaceAll("[{}\\s]", "").split(",", -1));
   }
 
-  /** Returns the constants that only the arguments have. TLC ignores one that is misspelled. */
-  List<String> addedConstants() {
-    return constants.keySet().stream().filter(name -> !ofFile.contains(name)).toList();
+  /** Returns what is accepted although it may be a mistake. */
+  List<String> warnings() {
+    return warnings;
   }
 
   /** Returns the file that TLC reads. */
