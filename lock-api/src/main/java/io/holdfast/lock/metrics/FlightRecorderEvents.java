@@ -56,9 +56,9 @@ final class FlightRecorderEvents implements LockEvents {
   }
 
   private static String typeOf(LockKind kind) {
-    return switch (kind.family()) {
+    return switch (kind.type()) {
       case READ_WRITE -> kind.isExclusive() ? "write" : "read";
-      default -> nameOf(kind.family());
+      default -> nameOf(kind.type());
     };
   }
 

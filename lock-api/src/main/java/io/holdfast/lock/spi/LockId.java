@@ -1,9 +1,6 @@
 package io.holdfast.lock.spi;
 
 import io.holdfast.lock.LockType;
-import java.util.EnumMap;
-import java.util.Map;
-import java.util.Objects;
 
 /**
  * Identifies a lock. Locks of different types are independent, even if the names are equal.
@@ -12,15 +9,6 @@ import java.util.Objects;
  * @param lockName the name of the lock
  */
 public record LockId(LockType type, String lockName) implements Comparable<LockId> {
-
-  /** A type has the same name as the family of its kinds. */
-  private static final Map<LockKind.Family, LockType> TYPES = new EnumMap<>(LockKind.Family.class);
-
-  static {
-    for (LockKind.Family family : LockKind.Family.values()) {
-      TYPES.put(family, LockType.valueOf(family.name()));
-    }
-  }
 
   /** Compares by name, then by type. */
   @Override
@@ -36,11 +24,6 @@ public record LockId(LockType type, String lockName) implements Comparable<LockI
 
   /** Returns the lock with this name to which leases of a kind belong. */
   public static LockId of(LockKind kind, String lockName) {
-    return new LockId(Objects.requireNonNull(TYPES.get(kind.family())), lockName);
-  }
-
-  /** Returns the family that corresponds to the type of this lock. */
-  public LockKind.Family family() {
-    return LockKind.Family.valueOf(type.name());
+    return new LockId(kind.type(), lockName);
   }
 }

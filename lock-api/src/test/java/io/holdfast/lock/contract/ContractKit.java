@@ -115,7 +115,7 @@ public abstract class ContractKit {
   }
 
   final void deleteLock(String lockName) {
-    deployment().delete(deployment().family(), lockName);
+    deployment().delete(deployment().type(), lockName);
   }
 
   @AfterEach

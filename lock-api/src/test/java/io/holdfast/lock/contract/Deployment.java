@@ -3,7 +3,7 @@ package io.holdfast.lock.contract;
 import io.holdfast.lock.DistributedLock;
 import io.holdfast.lock.LockClient;
 import io.holdfast.lock.LockOptions;
-import io.holdfast.lock.spi.LockKind;
+import io.holdfast.lock.LockType;
 
 /** The locks, clients and backend that a contract runs on. */
 public interface Deployment {
@@ -29,9 +29,9 @@ public interface Deployment {
     client.close();
   }
 
-  /** Returns the family of the locks that {@link #lock} returns. */
-  default LockKind.Family family() {
-    return LockKind.Family.MUTEX;
+  /** Returns the type of the locks that {@link #lock} returns. */
+  default LockType type() {
+    return LockType.MUTEX;
   }
 
   /** Returns an exclusive lock: at most one of its leases is valid at a time. */
@@ -42,8 +42,8 @@ public interface Deployment {
   /**
    * Deletes a lock on the server while it may be held, as an operator would.
    *
-   * @param family the family of the lock
+   * @param type the type of the lock
    * @param lockName the name of the lock
    */
-  void delete(LockKind.Family family, String lockName);
+  void delete(LockType type, String lockName);
 }

@@ -3,7 +3,7 @@ package io.holdfast.lock.contract;
 import io.holdfast.lock.DistributedLock;
 import io.holdfast.lock.LockClient;
 import io.holdfast.lock.LockOptions;
-import io.holdfast.lock.spi.LockKind.Family;
+import io.holdfast.lock.LockType;
 import org.junit.jupiter.api.Nested;
 
 /** Adds the contract of a mutex for a write lock, and for the only permit of a semaphore. */
@@ -17,8 +17,8 @@ public abstract class ExclusiveKindsContractTest extends MutexKindsContractTest 
     }
 
     @Override
-    public Family family() {
-      return Family.READ_WRITE;
+    public LockType type() {
+      return LockType.READ_WRITE;
     }
 
     @Override
@@ -35,8 +35,8 @@ public abstract class ExclusiveKindsContractTest extends MutexKindsContractTest 
     }
 
     @Override
-    public Family family() {
-      return Family.SEMAPHORE;
+    public LockType type() {
+      return LockType.SEMAPHORE;
     }
 
     @Override

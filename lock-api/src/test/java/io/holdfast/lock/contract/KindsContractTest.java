@@ -1,14 +1,14 @@
 package io.holdfast.lock.contract;
 
-import io.holdfast.lock.spi.LockKind.Family;
+import io.holdfast.lock.LockType;
 import org.junit.jupiter.api.Nested;
 
 /** The contracts of every kind of lock, for a backend that supports them all. */
 public abstract class KindsContractTest extends SharedKindsContractTest {
 
   @Override
-  protected Family familyOfElections() {
-    return Family.ELECTION;
+  protected LockType typeOfElections() {
+    return LockType.ELECTION;
   }
 
   @Nested

@@ -7,7 +7,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.holdfast.lock.DistributedLatch;
 import io.holdfast.lock.LockClient;
-import io.holdfast.lock.spi.LockKind.Family;
+import io.holdfast.lock.LockType;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -134,7 +134,7 @@ public abstract class LatchContract extends ContractKit {
     DistributedLatch latch = latchOfAnotherClient(1);
     latch.countDown("a");
 
-    deployment().delete(Family.LATCH, name);
+    deployment().delete(LockType.LATCH, name);
 
     assertThat(latch.remaining()).isEqualTo(1);
   }

@@ -11,9 +11,9 @@ import io.holdfast.lock.Lease;
 import io.holdfast.lock.LeaseLostException;
 import io.holdfast.lock.LockClient;
 import io.holdfast.lock.LockOptions;
+import io.holdfast.lock.LockType;
 import io.holdfast.lock.LossReason;
 import io.holdfast.lock.engine.DefaultLockClient;
-import io.holdfast.lock.spi.LockKind.Family;
 import io.holdfast.lock.testkit.MemoryBackend;
 import io.holdfast.lock.testkit.VirtualRuntime;
 import java.io.IOException;
@@ -107,7 +107,7 @@ class LocksPageTest {
                 for (String parcel : parcels) {
                   lease.ensureHeld();
                   ship(parcel);
-                  store.delete(Family.MUTEX, "order:42");
+                  store.delete(LockType.MUTEX, "order:42");
                   runtime.advance(Duration.ofSeconds(11));
                 }
               }

@@ -2,9 +2,9 @@ package io.holdfast.lock.contract;
 
 import io.holdfast.lock.LockClient;
 import io.holdfast.lock.LockOptions;
+import io.holdfast.lock.LockType;
 import io.holdfast.lock.engine.DefaultLockClient;
 import io.holdfast.lock.engine.SystemRuntime;
-import io.holdfast.lock.spi.LockKind;
 import io.holdfast.lock.testkit.MemoryBackend;
 import org.junit.jupiter.api.Nested;
 
@@ -31,7 +31,7 @@ class MemoryContractTest extends KindsContractTest {
   }
 
   @Override
-  public void delete(LockKind.Family family, String lockName) {
-    store.delete(family, lockName);
+  public void delete(LockType type, String lockName) {
+    store.delete(type, lockName);
   }
 }

@@ -4,7 +4,7 @@ import io.holdfast.lock.DistributedLock;
 import io.holdfast.lock.LockAdmin;
 import io.holdfast.lock.LockClient;
 import io.holdfast.lock.LockOptions;
-import io.holdfast.lock.spi.LockKind.Family;
+import io.holdfast.lock.LockType;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
@@ -64,9 +64,9 @@ public abstract class MutexKindsContractTest implements Deployment {
     }
   }
 
-  /** Returns the family of the locks that represent leadership in an election. */
-  protected Family familyOfElections() {
-    return Family.MUTEX;
+  /** Returns the type of the locks that represent leadership in an election. */
+  protected LockType typeOfElections() {
+    return LockType.MUTEX;
   }
 
   /** Returns whether a leader whose {@code elected} callback throws keeps its term. */
@@ -100,8 +100,8 @@ public abstract class MutexKindsContractTest implements Deployment {
     }
 
     @Override
-    public void delete(Family family, String lockName) {
-      outer().delete(family, lockName);
+    public void delete(LockType type, String lockName) {
+      outer().delete(type, lockName);
     }
   }
 
@@ -131,9 +131,9 @@ public abstract class MutexKindsContractTest implements Deployment {
     }
 
     @Override
-    public void delete(Family family, String lockName) {
-      super.delete(family, second(lockName));
-      super.delete(family, lockName);
+    public void delete(LockType type, String lockName) {
+      super.delete(type, second(lockName));
+      super.delete(type, lockName);
     }
   }
 
@@ -182,8 +182,8 @@ public abstract class MutexKindsContractTest implements Deployment {
       }
 
       @Override
-      public Family family() {
-        return familyOfElections();
+      public LockType type() {
+        return typeOfElections();
       }
     };
   }

@@ -12,9 +12,9 @@ import io.holdfast.lock.Lease;
 import io.holdfast.lock.LeaseLostException;
 import io.holdfast.lock.LeaseState;
 import io.holdfast.lock.LockOptions;
+import io.holdfast.lock.LockType;
 import io.holdfast.lock.ReentrantDistributedReadWriteLock;
 import io.holdfast.lock.ReleaseResult;
-import io.holdfast.lock.spi.LockKind.Family;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -271,7 +271,7 @@ public abstract class UnorderedReadWriteContract extends ContractKit {
   void downgrade_ofADeletedLock_throwsLeaseLostException() throws Exception {
     DistributedReadWriteLock lock = readWriteLockOfAnotherClient();
     Lease writer = lock.writeLock().acquire();
-    deployment().delete(Family.READ_WRITE, name);
+    deployment().delete(LockType.READ_WRITE, name);
 
     assertThatThrownBy(() -> lock.downgrade(writer)).isInstanceOf(LeaseLostException.class);
 

@@ -1,8 +1,8 @@
 package io.holdfast.lock.testkit;
 
+import io.holdfast.lock.LockType;
 import io.holdfast.lock.spi.GrantListener;
 import io.holdfast.lock.spi.LeaseKey;
-import io.holdfast.lock.spi.LockKind.Family;
 import io.holdfast.lock.spi.TimeSource;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -50,16 +50,16 @@ final class MemoryQueue {
   }
 
   /** The waiters for one lock, in order. */
-  Stream<Waiter> of(Family family, String lockName) {
+  Stream<Waiter> of(LockType type, String lockName) {
     removeExpired();
     return waiters.stream()
-        .filter(waiter -> waiter.key().kind().family() == family)
+        .filter(waiter -> waiter.key().kind().type() == type)
         .filter(waiter -> waiter.key().lockName().equals(lockName));
   }
 
   /** Returns whether no earlier request for the lock is queued. */
   boolean isFirst(LeaseKey key) {
-    return of(key.kind().family(), key.lockName())
+    return of(key.kind().type(), key.lockName())
         .filter(waiter -> !waiter.key().equals(key))
         .noneMatch(waiter -> waiter.since() - since(key) < 0);
   }

@@ -1,9 +1,9 @@
 package io.holdfast.lock.testkit;
 
+import io.holdfast.lock.LockType;
 import io.holdfast.lock.spi.AcquireReply;
 import io.holdfast.lock.spi.LeaseKey;
 import io.holdfast.lock.spi.LockKind;
-import io.holdfast.lock.spi.LockKind.Family;
 import io.holdfast.lock.spi.Retention;
 import io.holdfast.lock.spi.TimeSource;
 import io.holdfast.lock.testkit.MemoryQueue.Waiter;
@@ -59,7 +59,7 @@ final class MemoryRecalls {
     forget(held);
     List<Waiter> rejected =
         queue
-            .of(Family.MUTEX, held.lockName())
+            .of(LockType.MUTEX, held.lockName())
             .filter(waiter -> waiter.key().waitTime().isZero())
             .toList();
     for (Waiter one : rejected) {

@@ -43,7 +43,7 @@ sealed interface Vote {
 
     @Override
     public String describe(LockKind kind) {
-      if (!NodeCommands.isShared(kind.family())) {
+      if (!NodeCommands.isShared(kind.type())) {
         return heldFor.isNegative()
             ? "refused, held by a lock that does not expire"
             : "refused, held for another " + Durations.rounded(heldFor);

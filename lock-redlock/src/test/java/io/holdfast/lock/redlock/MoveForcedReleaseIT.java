@@ -11,7 +11,6 @@ import io.holdfast.lock.LockType;
 import io.holdfast.lock.ReleaseResult;
 import io.holdfast.lock.redis.RedisLocks;
 import io.holdfast.lock.redis.testing.RedisContract;
-import io.holdfast.lock.spi.LockKind.Family;
 import io.holdfast.lock.testkit.RealTime;
 import io.holdfast.server.embedded.InMemoryRedis;
 import java.time.Duration;
@@ -65,7 +64,7 @@ class MoveForcedReleaseIT {
         CompletableFuture<Lease> next = lock(old, type).acquireAsync().toCompletableFuture();
         await()
             .pollInterval(Duration.ofMillis(1))
-            .until(() -> RedisContract.hasWaiterAt(from.uri(), Family.valueOf(type.name()), NAME));
+            .until(() -> RedisContract.hasWaiterAt(from.uri(), type, NAME));
 
         assertThat(operator.admin().forceRelease(type, NAME, null).owner()).isEqualTo("moving");
 

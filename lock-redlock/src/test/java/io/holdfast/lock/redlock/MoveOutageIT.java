@@ -8,13 +8,13 @@ import io.holdfast.lock.LeaderElection.Candidacy;
 import io.holdfast.lock.Lease;
 import io.holdfast.lock.LockClient;
 import io.holdfast.lock.LockOptions;
+import io.holdfast.lock.LockType;
 import io.holdfast.lock.LockUnavailableException;
 import io.holdfast.lock.redis.RedisLocks;
 import io.holdfast.lock.redis.testing.RawRedis;
 import io.holdfast.lock.redis.testing.RedisContract;
 import io.holdfast.lock.redis.testing.StandIn;
 import io.holdfast.lock.redis.testing.TestServer;
-import io.holdfast.lock.spi.LockKind.Family;
 import io.holdfast.server.embedded.ClusterTopology;
 import io.holdfast.server.embedded.InMemoryRedis;
 import io.holdfast.server.embedded.Topology;
@@ -117,15 +117,15 @@ class MoveOutageIT {
     }
   }
 
-  private void awaitWaiter(Family family) {
-    await().until(() -> RedisContract.hasWaiterAt(oldRedis.uri(), family, NAME));
+  private void awaitWaiter(LockType type) {
+    await().until(() -> RedisContract.hasWaiterAt(oldRedis.uri(), type, NAME));
   }
 
   /** Returns the call of the canary, after the previous half was handed over to that call. */
   private CompletableFuture<Lease> handOverTo(LockClient canary) throws InterruptedException {
     Lease holder = oldClient().lock(NAME).acquire();
     CompletableFuture<Lease> call = canary.lock(NAME).acquireAsync().toCompletableFuture();
-    awaitWaiter(Family.MUTEX);
+    awaitWaiter(LockType.MUTEX);
     holder.release();
     return call;
   }
@@ -148,7 +148,7 @@ class MoveOutageIT {
     Candidacy leader = oldClient().election(NAME).campaign(term -> {});
     await().until(() -> leader.term().isPresent());
     canary(outage).election(NAME).campaign(term -> {});
-    awaitWaiter(Family.ELECTION);
+    awaitWaiter(LockType.ELECTION);
     Candidacy next = oldClient().election(NAME).campaign(term -> {});
 
     leader.resign();

@@ -1,6 +1,7 @@
 package io.holdfast.lock.redlock;
 
 import io.holdfast.lock.LockClient;
+import io.holdfast.lock.LockType;
 import io.holdfast.lock.contract.CapacityChangeContract;
 import io.holdfast.lock.contract.Deployment;
 import io.holdfast.lock.contract.ExclusiveKindsContractTest;
@@ -12,7 +13,6 @@ import io.holdfast.lock.contract.SemaphoreContract;
 import io.holdfast.lock.contract.UnorderedReadWriteContract;
 import io.holdfast.lock.contract.UnorderedSemaphoreContract;
 import io.holdfast.lock.redis.testing.RedisContract;
-import io.holdfast.lock.spi.LockKind.Family;
 import io.holdfast.lock.testkit.RealTime;
 import io.holdfast.server.embedded.InMemoryRedis;
 import java.time.Duration;
@@ -62,11 +62,11 @@ class MovingContractIT {
       return (previous == null ? builder : builder.previous(previous)).connect();
     }
 
-    void delete(Family family, String lockName) {
+    void delete(LockType type, String lockName) {
       for (InMemoryRedis server : servers) {
-        RedisContract.deleteAt(server.uri(), family, lockName);
-        if (family == Family.ELECTION && servers.size() > 1) {
-          RedisContract.deleteAt(server.uri(), Family.MUTEX, lockName);
+        RedisContract.deleteAt(server.uri(), type, lockName);
+        if (type == LockType.ELECTION && servers.size() > 1) {
+          RedisContract.deleteAt(server.uri(), LockType.MUTEX, lockName);
         }
       }
     }
@@ -104,9 +104,9 @@ class MovingContractIT {
       return previous.servers().size() + current.servers().size() > 2;
     }
 
-    void delete(Family family, String lockName) {
-      current.delete(family, lockName);
-      previous.delete(family, lockName);
+    void delete(LockType type, String lockName) {
+      current.delete(type, lockName);
+      previous.delete(type, lockName);
     }
 
     @Override
@@ -127,8 +127,8 @@ class MovingContractIT {
     }
 
     @Override
-    protected Family familyOfElections() {
-      return Family.ELECTION;
+    protected LockType typeOfElections() {
+      return LockType.ELECTION;
     }
 
     @Override
@@ -152,8 +152,8 @@ class MovingContractIT {
     }
 
     @Override
-    public void delete(Family family, String lockName) {
-      move.delete(family, lockName);
+    public void delete(LockType type, String lockName) {
+      move.delete(type, lockName);
     }
 
     /** For moves between single servers, because a quorum has no latches. */

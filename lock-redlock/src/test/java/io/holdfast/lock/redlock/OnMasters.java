@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.holdfast.lock.LockClient;
 import io.holdfast.lock.LockOptions;
+import io.holdfast.lock.LockType;
 import io.holdfast.lock.contract.SharedKindsContractTest;
 import io.holdfast.lock.engine.locks.JobRecords;
 import io.holdfast.lock.spi.JobUpdate;
-import io.holdfast.lock.spi.LockKind;
 import io.holdfast.lock.testkit.RealTime;
 import io.holdfast.server.testing.RespClient;
 import java.net.URI;
@@ -113,9 +113,9 @@ abstract class OnMasters extends SharedKindsContractTest {
   }
 
   @Override
-  public void delete(LockKind.Family family, String lockName) {
+  public void delete(LockType type, String lockName) {
     String suffix =
-        switch (family) {
+        switch (type) {
           case READ_WRITE -> ":rw";
           case SEMAPHORE -> ":permits";
           default -> "";

@@ -1,6 +1,7 @@
 package io.holdfast.lock.engine.locks;
 
 import io.holdfast.lock.LockContention;
+import io.holdfast.lock.LockType;
 import io.holdfast.lock.engine.lease.Acquisition;
 import io.holdfast.lock.engine.lease.Grant;
 import io.holdfast.lock.engine.lease.NamedLock;
@@ -11,7 +12,6 @@ import io.holdfast.lock.engine.runtime.Engine;
 import io.holdfast.lock.engine.runtime.RateLimit;
 import io.holdfast.lock.engine.runtime.TimerQueue;
 import io.holdfast.lock.spi.LockId;
-import io.holdfast.lock.spi.LockKind.Family;
 import java.time.Duration;
 import java.util.AbstractSet;
 import java.util.Iterator;
@@ -60,7 +60,7 @@ final class HolderLookup {
     LockId lock = LockId.of(waiter.key);
     int callerId = waiter.callerId;
     if (callerId != OwnerThread.NONE
-        && grants(lock.family(), lock.lockName())
+        && grants(lock.type(), lock.lockName())
             .anyMatch(
                 own -> own.kind().isExclusive() && LockDescriptions.isHeldBy(callerId, own))) {
       described.complete(timeout.withOwnLock(lock.lockName()));
@@ -129,7 +129,7 @@ final class HolderLookup {
   }
 
   private LockContention withLocalWaiters(LockId id, LockContention found) {
-    NamedLock lock = locks.find(id.family(), id.lockName());
+    NamedLock lock = locks.find(id.type(), id.lockName());
     int waiters = found.waiters() + (lock == null ? 0 : lock.countWaitersWithoutRequest());
     return new LockContention(found.holder(), found.heldFor(), waiters, found.deadlock());
   }
@@ -143,15 +143,15 @@ final class HolderLookup {
         found.deadlock().stream()
             .filter(
                 name ->
-                    Stream.of(Family.MUTEX, Family.READ_WRITE, Family.ELECTION)
-                        .flatMap(family -> grants(family, name))
+                    Stream.of(LockType.MUTEX, LockType.READ_WRITE, LockType.ELECTION)
+                        .flatMap(type -> grants(type, name))
                         .anyMatch(grant -> LockDescriptions.isHeldBy(callerId, grant)))
             .toList();
     return new LockContention(found.holder(), found.heldFor(), found.waiters(), deadlock);
   }
 
-  private Stream<Grant> grants(Family family, String name) {
-    NamedLock lock = locks.find(family, name);
+  private Stream<Grant> grants(LockType type, String name) {
+    NamedLock lock = locks.find(type, name);
     return lock == null ? Stream.empty() : lock.grants(LockDescriptions.MAX_GRANTS).stream();
   }
 
@@ -160,7 +160,7 @@ final class HolderLookup {
     @Override
     public boolean contains(@Nullable Object other) {
       return other instanceof LockId lock
-          && grants(lock.family(), lock.lockName()).anyMatch(LockDescriptions::isHeldByAThread);
+          && grants(lock.type(), lock.lockName()).anyMatch(LockDescriptions::isHeldByAThread);
     }
 
     @Override

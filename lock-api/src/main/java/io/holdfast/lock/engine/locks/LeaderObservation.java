@@ -2,9 +2,9 @@ package io.holdfast.lock.engine.locks;
 
 import io.holdfast.lock.Leader;
 import io.holdfast.lock.LeaderElection;
+import io.holdfast.lock.LockType;
 import io.holdfast.lock.engine.runtime.Engine;
 import io.holdfast.lock.engine.runtime.TimerQueue;
-import io.holdfast.lock.spi.LockKind.Family;
 import io.holdfast.lock.spi.SynchronizerBackend;
 import java.util.Optional;
 import java.util.Queue;
@@ -47,7 +47,7 @@ final class LeaderObservation implements LeaderElection.Observation {
             this::onReply,
             failure ->
                 LOG.debug("Could not read the leader of election '{}'; retrying", name, failure),
-            new Poller.WatchTarget(backend, Family.ELECTION, name));
+            new Poller.WatchTarget(backend, LockType.ELECTION, name));
   }
 
   LeaderObservation start() {

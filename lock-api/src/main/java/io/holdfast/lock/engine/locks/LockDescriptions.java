@@ -73,7 +73,7 @@ record LockDescriptions(NamedLocks all, LatchWaiters latchWaiters) {
    * wait. It counts only the waiters that the backend does not know.
    */
   @Nullable LocalLock held(LockId id) {
-    NamedLock lock = all.find(id.family(), id.lockName());
+    NamedLock lock = all.find(id.type(), id.lockName());
     if (lock == null) {
       return null;
     }

@@ -31,7 +31,7 @@ interface OwnableLock extends DistributedLock {
     @Override
     public String toString() {
       String what =
-          switch (kind.family()) {
+          switch (kind.type()) {
             case READ_WRITE -> kind.isExclusive() ? "write lock" : "read lock";
             case SEMAPHORE -> kind.permits() + " permits of semaphore";
             default -> "lock";

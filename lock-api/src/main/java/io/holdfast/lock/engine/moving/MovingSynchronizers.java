@@ -1,6 +1,7 @@
 package io.holdfast.lock.engine.moving;
 
 import io.holdfast.lock.Leader;
+import io.holdfast.lock.LockType;
 import io.holdfast.lock.engine.locks.JobRecords;
 import io.holdfast.lock.spi.AcquireReply;
 import io.holdfast.lock.spi.JobReply;
@@ -8,7 +9,6 @@ import io.holdfast.lock.spi.JobUpdate;
 import io.holdfast.lock.spi.LatchKey;
 import io.holdfast.lock.spi.LatchReply;
 import io.holdfast.lock.spi.LeaseKey;
-import io.holdfast.lock.spi.LockKind.Family;
 import io.holdfast.lock.spi.PermitCount;
 import io.holdfast.lock.spi.SynchronizerBackend;
 import io.holdfast.lock.spi.TimeSource.Cancellable;
@@ -27,10 +27,10 @@ record MovingSynchronizers(Sides sides, MovingAcquisitions acquisitions, MovingJ
 
   /** An election needs only one side that has elections. On the other side it is a mutex. */
   @Override
-  public boolean supports(Family family) {
-    return family == Family.ELECTION
+  public boolean supports(LockType type) {
+    return type == LockType.ELECTION
         ? sides.stream().anyMatch(Side::hasElections)
-        : sides.stream().allMatch(side -> side.synchronizers().supports(family));
+        : sides.stream().allMatch(side -> side.synchronizers().supports(type));
   }
 
   @Override
@@ -112,12 +112,12 @@ record MovingSynchronizers(Sides sides, MovingAcquisitions acquisitions, MovingJ
   }
 
   @Override
-  public Cancellable watch(Family family, String name, Runnable listener) {
+  public Cancellable watch(LockType type, String name, Runnable listener) {
     List<Cancellable> subscriptions =
         sides.stream()
             .map(Side::synchronizers)
-            .filter(side -> side.supports(family))
-            .map(side -> side.watch(family, name, listener))
+            .filter(side -> side.supports(type))
+            .map(side -> side.watch(type, name, listener))
             .toList();
     return () -> subscriptions.forEach(Cancellable::cancel);
   }

@@ -8,7 +8,6 @@ import io.holdfast.lock.spi.LeaseKey;
 import io.holdfast.lock.spi.LockBackend;
 import io.holdfast.lock.spi.LockId;
 import io.holdfast.lock.spi.LockKind;
-import io.holdfast.lock.spi.LockKind.Family;
 import io.holdfast.lock.spi.Renewal;
 import io.holdfast.lock.spi.RenewalReply;
 import io.holdfast.lock.spi.SynchronizerBackend;
@@ -110,12 +109,12 @@ record Side(String name, LockBackend backend) {
 
   /** Returns the kind that this side's own clients use. On a quorum, an election is a mutex. */
   LockKind translate(LockKind kind) {
-    return kind.family() == Family.ELECTION && !hasElections() ? LockKind.MUTEX : kind;
+    return kind.type() == LockType.ELECTION && !hasElections() ? LockKind.MUTEX : kind;
   }
 
   /** Returns false for a quorum. */
   boolean hasElections() {
-    return synchronizers().supports(Family.ELECTION);
+    return synchronizers().supports(LockType.ELECTION);
   }
 
   @Override

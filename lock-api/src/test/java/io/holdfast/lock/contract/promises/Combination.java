@@ -11,13 +11,13 @@ import java.util.Set;
 /**
  * A test case: one promise, for one kind of lock, one way of being granted and one set of options.
  */
-record Combination(Promise promise, LockType lockType, GrantPath grantPath, Variant variant) {
+record Combination(Promise promise, TestedLock lockType, GrantPath grantPath, Variant variant) {
 
   /** Returns all valid combinations. */
   static List<Combination> all() {
     List<Combination> all = new ArrayList<>();
     for (Promise promise : Promise.values()) {
-      for (LockType lockType : LockType.values()) {
+      for (TestedLock lockType : TestedLock.values()) {
         for (GrantPath grantPath : GrantPath.values()) {
           for (Variant variant : promise.variants()) {
             Combination one = new Combination(promise, lockType, grantPath, variant);

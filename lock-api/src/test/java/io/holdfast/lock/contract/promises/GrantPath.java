@@ -3,7 +3,7 @@ package io.holdfast.lock.contract.promises;
 import io.holdfast.lock.DistributedReadWriteLock;
 import io.holdfast.lock.Lease;
 import io.holdfast.lock.LockOptions;
-import io.holdfast.lock.spi.LockKind.Family;
+import io.holdfast.lock.LockType;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
@@ -11,7 +11,7 @@ import java.util.concurrent.CompletableFuture;
 enum GrantPath {
   FIRST_REQUEST {
     @Override
-    LockRequest request(Scenario scenario, LockType lockType, LockOptions options) {
+    LockRequest request(Scenario scenario, TestedLock lockType, LockOptions options) {
       return lockType.request(scenario.own(), scenario.name(), options);
     }
   },
@@ -21,7 +21,7 @@ enum GrantPath {
    */
   LATER_REQUEST {
     @Override
-    LockRequest request(Scenario scenario, LockType lockType, LockOptions options) {
+    LockRequest request(Scenario scenario, TestedLock lockType, LockOptions options) {
       scenario.await(
           lockType
               .conflictingRequest(scenario.other(), scenario.name(), Scenario.HELD_FOR_LONG)
@@ -35,7 +35,7 @@ enum GrantPath {
 
   MESSAGE_FROM_ANOTHER_CLIENT {
     @Override
-    LockRequest request(Scenario scenario, LockType lockType, LockOptions options) {
+    LockRequest request(Scenario scenario, TestedLock lockType, LockOptions options) {
       LockRequest holder =
           lockType.conflictingRequest(scenario.other(), scenario.name(), Scenario.HELD_FOR_LONG);
       scenario.await(holder.granted());
@@ -49,7 +49,7 @@ enum GrantPath {
   /** For a mutex, the release request includes the waiter's request. */
   RELEASE_BY_THE_SAME_CLIENT {
     @Override
-    LockRequest request(Scenario scenario, LockType lockType, LockOptions options) {
+    LockRequest request(Scenario scenario, TestedLock lockType, LockOptions options) {
       LockRequest holder =
           lockType.conflictingRequest(scenario.own(), scenario.name(), Scenario.HELD_FOR_LONG);
       scenario.await(holder.granted());
@@ -63,7 +63,7 @@ enum GrantPath {
   /** With {@code localHandover}, a mutex is handed over to the next lease without a request. */
   SECOND_RELEASE_BY_THE_SAME_CLIENT {
     @Override
-    LockRequest request(Scenario scenario, LockType lockType, LockOptions options) {
+    LockRequest request(Scenario scenario, TestedLock lockType, LockOptions options) {
       LockRequest first = lockType.request(scenario.own(), scenario.name(), options);
       scenario.await(first.granted());
       LockRequest second =
@@ -77,7 +77,7 @@ enum GrantPath {
     }
 
     @Override
-    boolean isPossibleFor(LockType lockType) {
+    boolean isPossibleFor(TestedLock lockType) {
       return lockType.excludesItself();
     }
   },
@@ -85,7 +85,7 @@ enum GrantPath {
   /** With {@code retain}, a mutex that was released is acquired again without a request. */
   AFTER_A_RELEASE_BY_THE_SAME_CLIENT {
     @Override
-    LockRequest request(Scenario scenario, LockType lockType, LockOptions options) {
+    LockRequest request(Scenario scenario, TestedLock lockType, LockOptions options) {
       LockOptions retained = options.toBuilder().retain(Duration.ofHours(1)).build();
       LockRequest first = lockType.request(scenario.own(), scenario.name(), retained);
       scenario.await(first.granted());
@@ -94,17 +94,17 @@ enum GrantPath {
     }
 
     @Override
-    boolean isPossibleFor(LockType lockType) {
-      return lockType.family() == Family.MUTEX;
+    boolean isPossibleFor(TestedLock lockType) {
+      return lockType.type() == LockType.MUTEX;
     }
   },
 
   DOWNGRADE {
     @Override
-    LockRequest request(Scenario scenario, LockType lockType, LockOptions options) {
+    LockRequest request(Scenario scenario, TestedLock lockType, LockOptions options) {
       Lease writer =
           scenario.granted(
-              LockType.WRITER.request(scenario.own(), scenario.name(), Scenario.HELD_FOR_LONG));
+              TestedLock.WRITER.request(scenario.own(), scenario.name(), Scenario.HELD_FOR_LONG));
       DistributedReadWriteLock lock = scenario.own().readWriteLock(scenario.name(), options);
       CompletableFuture<Lease> reader = lock.downgradeAsync(writer).toCompletableFuture();
       return new LockRequest() {
@@ -121,15 +121,15 @@ enum GrantPath {
     }
 
     @Override
-    boolean isPossibleFor(LockType lockType) {
-      return lockType == LockType.READER;
+    boolean isPossibleFor(TestedLock lockType) {
+      return lockType == TestedLock.READER;
     }
   };
 
   /** Requests the lock so that it is granted in this way. */
-  abstract LockRequest request(Scenario scenario, LockType lockType, LockOptions options);
+  abstract LockRequest request(Scenario scenario, TestedLock lockType, LockOptions options);
 
-  boolean isPossibleFor(LockType lockType) {
+  boolean isPossibleFor(TestedLock lockType) {
     return true;
   }
 

@@ -134,7 +134,7 @@ enum Promise {
     }
 
     @Override
-    boolean appliesTo(LockType lockType) {
+    boolean appliesTo(TestedLock lockType) {
       return lockType.isLossDetectedEarly();
     }
   },
@@ -167,13 +167,13 @@ enum Promise {
     @Override
     void check(Scenario scenario, Combination combination) {
       LockOptions options = combination.options(LONG);
-      LockType lockType = combination.lockType();
+      TestedLock lockType = combination.lockType();
       LockRequest holder =
           lockType.conflictingRequest(scenario.other(), scenario.name(), Scenario.HELD_FOR_LONG);
       scenario.granted(holder);
       LockRequest first =
           scenario.waiting(lockType.request(scenario.own(), scenario.name(), options));
-      scenario.clock().awaitWaiter(lockType.family(), scenario.name());
+      scenario.clock().awaitWaiter(lockType.type(), scenario.name());
       LockRequest second = lockType.request(scenario.own(), scenario.name(), options);
       // Longer than a pause can delay a request, plus the time that unfair requests may overtake
       // by.
@@ -201,14 +201,14 @@ enum Promise {
   LEAVES_NOTHING_BEHIND_WHEN_CANCELLED {
     @Override
     void check(Scenario scenario, Combination combination) {
-      LockType lockType = combination.lockType();
+      TestedLock lockType = combination.lockType();
       LockRequest holder =
           lockType.conflictingRequest(scenario.other(), scenario.name(), Scenario.HELD_FOR_LONG);
       scenario.granted(holder);
       LockRequest cancelled =
           scenario.waiting(
               lockType.request(scenario.own(), scenario.name(), combination.options(LONG)));
-      scenario.clock().awaitWaiter(lockType.family(), scenario.name());
+      scenario.clock().awaitWaiter(lockType.type(), scenario.name());
       LockRequest next =
           scenario.waiting(
               lockType.conflictingRequest(
@@ -241,7 +241,7 @@ enum Promise {
     return EnumSet.allOf(Variant.class);
   }
 
-  boolean appliesTo(LockType lockType) {
+  boolean appliesTo(TestedLock lockType) {
     return true;
   }
 

@@ -2,8 +2,8 @@ package io.holdfast.lock.contract.promises;
 
 import io.holdfast.lock.LockClient;
 import io.holdfast.lock.LockOptions;
+import io.holdfast.lock.LockType;
 import io.holdfast.lock.engine.DefaultLockClient;
-import io.holdfast.lock.spi.LockKind.Family;
 import io.holdfast.lock.testkit.MemoryBackend;
 import io.holdfast.lock.testkit.VirtualRuntime;
 import java.time.Duration;
@@ -61,7 +61,7 @@ class PromisesTest {
     }
 
     @Override
-    public void awaitWaiter(Family family, String lockName) {
+    public void awaitWaiter(LockType type, String lockName) {
       // The backend queues a request at once.
     }
   }

@@ -3,7 +3,7 @@ package io.holdfast.lock.contract.promises;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.lock.LockClient;
-import io.holdfast.lock.spi.LockKind.Family;
+import io.holdfast.lock.LockType;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -44,10 +44,10 @@ public abstract class RealTimePromises {
   protected abstract LockClient newClient();
 
   /** Deletes a lock on the server, as an operator would. */
-  protected abstract void delete(Family family, String lockName);
+  protected abstract void delete(LockType type, String lockName);
 
   /** Returns whether the server has a waiter in the queue of the lock. */
-  protected abstract boolean hasWaiter(Family family, String lockName);
+  protected abstract boolean hasWaiter(LockType type, String lockName);
 
   @TestFactory
   final Stream<DynamicTest> everyKindOfLock_keepsEveryPromise() {
@@ -88,9 +88,9 @@ public abstract class RealTimePromises {
    * A waiter may have repeated its request just before it learned of its grant. That request would
    * acquire the deleted lock again, so a round trip on the same connection waits for it.
    */
-  private void deleteAfterSentRequests(Family family, String lockName) {
+  private void deleteAfterSentRequests(LockType type, String lockName) {
     assertThat(clients.get(0).reentrantLock("unused:" + lockName).isLocked()).isFalse();
-    delete(family, lockName);
+    delete(type, lockName);
   }
 
   /** Throws the original failure, so that the test report shows it. */
@@ -131,11 +131,11 @@ public abstract class RealTimePromises {
     }
 
     @Override
-    public void awaitWaiter(Family family, String lockName) {
+    public void awaitWaiter(LockType type, String lockName) {
       Awaitility.await()
           .atMost(LIMIT)
           .dontCatchUncaughtExceptions()
-          .until(() -> hasWaiter(family, lockName));
+          .until(() -> hasWaiter(type, lockName));
     }
   }
 }

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.holdfast.lock.Lease;
 import io.holdfast.lock.LockClient;
 import io.holdfast.lock.LockOptions;
-import io.holdfast.lock.spi.LockKind.Family;
+import io.holdfast.lock.LockType;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,13 +29,14 @@ record Scenario(
     LockClient other,
     LockClient third,
     Clock clock,
-    BiConsumer<Family, String> deleter,
+    BiConsumer<LockType, String> deleter,
     List<Object> kept) {
 
   static final LockOptions HELD_FOR_LONG =
       LockOptions.builder().leaseTime(Duration.ofHours(1)).waitTime(Duration.ofMinutes(10)).build();
 
-  Scenario(String name, List<LockClient> clients, Clock clock, BiConsumer<Family, String> deleter) {
+  Scenario(
+      String name, List<LockClient> clients, Clock clock, BiConsumer<LockType, String> deleter) {
     this(name, clients.get(0), clients.get(1), clients.get(2), clock, deleter, new ArrayList<>());
   }
 
@@ -55,7 +56,7 @@ record Scenario(
     Duration beyond(Duration leaseTime);
 
     /** Waits until the server has a waiter in the queue of the lock. */
-    void awaitWaiter(Family family, String lockName);
+    void awaitWaiter(LockType type, String lockName);
   }
 
   <T> T await(CompletionStage<T> stage) {
@@ -80,7 +81,7 @@ record Scenario(
     return await(request.granted());
   }
 
-  void deleteLock(LockType lockType) {
-    deleter.accept(lockType.family(), name);
+  void deleteLock(TestedLock lockType) {
+    deleter.accept(lockType.type(), name);
   }
 }

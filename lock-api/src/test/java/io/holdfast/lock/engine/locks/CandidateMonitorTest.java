@@ -11,9 +11,9 @@ import io.holdfast.lock.LeaderElection.Candidacy;
 import io.holdfast.lock.LeaderElection.Candidate;
 import io.holdfast.lock.Lease;
 import io.holdfast.lock.LeaseLostException;
+import io.holdfast.lock.LockType;
 import io.holdfast.lock.engine.DefaultLockClient;
 import io.holdfast.lock.engine.EngineFixture;
-import io.holdfast.lock.spi.LockKind;
 import io.holdfast.lock.testkit.ExpectedErrors;
 import io.holdfast.lock.testkit.LeaderWork;
 import io.holdfast.lock.testkit.Logback;
@@ -133,7 +133,7 @@ class CandidateMonitorTest {
   void loss_isTheReason(Method method) {
     elected(method);
 
-    fixture.store.delete(LockKind.Family.ELECTION, name);
+    fixture.store.delete(LockType.ELECTION, name);
     fixture.runtime.advance(EngineFixture.LEASE_TIME.dividedBy(2));
 
     assertFirstTermEnded("its lease was lost: the server no longer has the lock");
@@ -145,7 +145,7 @@ class CandidateMonitorTest {
       client.election(name).lead(hanging);
       hanging.awaitTerm(1);
 
-      fixture.store.delete(LockKind.Family.ELECTION, name);
+      fixture.store.delete(LockType.ELECTION, name);
       fixture.runtime.advance(EngineFixture.LEASE_TIME.dividedBy(2));
 
       assertFirstTermEnded("its lease was lost: the server no longer has the lock");

@@ -17,11 +17,11 @@ import io.holdfast.lock.Lease;
 import io.holdfast.lock.LeaseLostException;
 import io.holdfast.lock.LeaseState;
 import io.holdfast.lock.LockOptions;
+import io.holdfast.lock.LockType;
 import io.holdfast.lock.ReentrantDistributedLock;
 import io.holdfast.lock.ReentrantDistributedReadWriteLock;
 import io.holdfast.lock.ReleaseResult;
 import io.holdfast.lock.engine.EngineFixture;
-import io.holdfast.lock.spi.LockKind.Family;
 import io.holdfast.lock.testkit.ExpectedErrors;
 import io.holdfast.lock.testkit.Logback;
 import java.lang.ref.WeakReference;
@@ -453,7 +453,7 @@ class LostHoldTest {
     ReadWriteLock views = fixture.client.readWriteLock(NAME).asReadWriteLock();
     views.writeLock().lock();
     views.readLock().lock();
-    fixture.store.delete(Family.READ_WRITE, NAME);
+    fixture.store.delete(LockType.READ_WRITE, NAME);
     fixture.runtime.advance(LEASE_TIME);
     long requests = fixture.backend.requests();
 

@@ -3,10 +3,10 @@ package io.holdfast.lock.engine.locks;
 import static io.holdfast.lock.engine.EngineFixture.NAME;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.holdfast.lock.LockType;
 import io.holdfast.lock.engine.EngineFixture;
 import io.holdfast.lock.engine.runtime.Engine;
 import io.holdfast.lock.spi.LockEvents;
-import io.holdfast.lock.spi.LockKind.Family;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -33,7 +33,7 @@ class PollerRequestsTest {
         },
         replyHandler,
         failure -> {},
-        new Poller.WatchTarget(fixture.backend, Family.LATCH, NAME));
+        new Poller.WatchTarget(fixture.backend, LockType.LATCH, NAME));
   }
 
   @Test

@@ -9,13 +9,13 @@ import io.holdfast.lock.Lease;
 import io.holdfast.lock.LockClient;
 import io.holdfast.lock.LockException;
 import io.holdfast.lock.LockOptions;
+import io.holdfast.lock.LockType;
 import io.holdfast.lock.contract.KindsContractTest;
 import io.holdfast.lock.history.LeaseHistory;
 import io.holdfast.lock.history.LeaseRecorder;
 import io.holdfast.lock.redis.HazardPolicy;
 import io.holdfast.lock.redis.RedisLocks;
 import io.holdfast.lock.redis.testing.RedisContract;
-import io.holdfast.lock.spi.LockKind;
 import io.holdfast.lock.testkit.RealTime;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
@@ -103,8 +103,8 @@ abstract class FailingMastersContract extends KindsContractTest {
   }
 
   @Override
-  public void delete(LockKind.Family family, String lockName) {
-    eventually().untilAsserted(() -> RedisContract.deleteAt(uri(), family, lockName));
+  public void delete(LockType type, String lockName) {
+    eventually().untilAsserted(() -> RedisContract.deleteAt(uri(), type, lockName));
   }
 
   /**

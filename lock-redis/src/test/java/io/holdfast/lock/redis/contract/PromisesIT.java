@@ -1,11 +1,11 @@
 package io.holdfast.lock.redis.contract;
 
 import io.holdfast.lock.LockClient;
+import io.holdfast.lock.LockType;
 import io.holdfast.lock.contract.promises.RealTimePromises;
 import io.holdfast.lock.redis.RedisLocks;
 import io.holdfast.lock.redis.testing.RedisContract;
 import io.holdfast.lock.redis.testing.RedisWarmUp;
-import io.holdfast.lock.spi.LockKind.Family;
 import io.holdfast.server.embedded.InMemoryRedis;
 import io.holdfast.server.testing.RealRedis;
 import java.time.Duration;
@@ -78,13 +78,13 @@ class PromisesIT {
     }
 
     @Override
-    protected void delete(Family family, String lockName) {
-      RedisContract.deleteAt(uri(), family, lockName);
+    protected void delete(LockType type, String lockName) {
+      RedisContract.deleteAt(uri(), type, lockName);
     }
 
     @Override
-    protected boolean hasWaiter(Family family, String lockName) {
-      return RedisContract.hasWaiterAt(uri(), family, lockName);
+    protected boolean hasWaiter(LockType type, String lockName) {
+      return RedisContract.hasWaiterAt(uri(), type, lockName);
     }
   }
 }

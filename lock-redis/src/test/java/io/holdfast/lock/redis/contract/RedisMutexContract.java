@@ -1,8 +1,8 @@
 package io.holdfast.lock.redis.contract;
 
+import io.holdfast.lock.LockType;
 import io.holdfast.lock.contract.MutexKindsContractTest;
 import io.holdfast.lock.redis.testing.RedisContract;
-import io.holdfast.lock.spi.LockKind;
 
 /** The contract of mutexes only, for deployments on which another test covers all synchronizers. */
 abstract class RedisMutexContract extends MutexKindsContractTest {
@@ -11,12 +11,12 @@ abstract class RedisMutexContract extends MutexKindsContractTest {
   abstract String uri();
 
   @Override
-  protected LockKind.Family familyOfElections() {
-    return LockKind.Family.ELECTION;
+  protected LockType typeOfElections() {
+    return LockType.ELECTION;
   }
 
   @Override
-  public void delete(LockKind.Family family, String lockName) {
-    RedisContract.deleteAt(uri(), family, lockName);
+  public void delete(LockType type, String lockName) {
+    RedisContract.deleteAt(uri(), type, lockName);
   }
 }

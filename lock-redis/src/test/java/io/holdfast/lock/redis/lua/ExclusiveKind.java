@@ -2,7 +2,7 @@ package io.holdfast.lock.redis.lua;
 
 import io.holdfast.lock.spi.LockKind;
 
-/** For each family of locks, a kind that has one holder at a time. */
+/** For each type of locks, a kind that has one holder at a time. */
 enum ExclusiveKind {
   MUTEX,
   WRITE_LOCK,

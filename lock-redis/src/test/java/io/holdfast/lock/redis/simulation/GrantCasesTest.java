@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import io.holdfast.lock.LockClient;
+import io.holdfast.lock.LockType;
 import io.holdfast.lock.engine.lease.NamedLock;
 import io.holdfast.lock.spi.GrantListener;
 import io.holdfast.lock.spi.LockBackend;
@@ -35,10 +36,10 @@ class GrantCasesTest {
   }
 
   @Test
-  void eachFamilyWithHolders_isAGrantKind() {
-    assertThat(LockKind.Family.values())
-        .filteredOn(family -> family != LockKind.Family.LATCH)
-        .hasSameElementsAs(KINDS.stream().map(kind -> kind.stored().family()).toList());
+  void eachTypeWithHolders_isAGrantKind() {
+    assertThat(LockType.values())
+        .filteredOn(type -> type != LockType.LATCH)
+        .hasSameElementsAs(KINDS.stream().map(kind -> kind.stored().type()).toList());
   }
 
   @Test

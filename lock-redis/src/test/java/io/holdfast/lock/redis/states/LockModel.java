@@ -32,7 +32,7 @@ final class LockModel implements StateSearch.Model<LockState> {
    * @param faults how many requests, replies and messages may be lost or delayed
    * @param isClockBehind whether the server's clock was set back, so that fencing tokens depend on
    *     the counter alone. Then a second lock, which shares the counter, is acquired at any time
-   * @param kinds what each client requests; all of one family
+   * @param kinds what each client requests; all of one type
    */
   LockModel(UnaryOperator<String> scripts, int faults, boolean isClockBehind, LockKind... kinds) {
     this.kinds = kinds.clone();

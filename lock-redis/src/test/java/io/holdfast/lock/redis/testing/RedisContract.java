@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.lock.Lease;
 import io.holdfast.lock.LockClient;
+import io.holdfast.lock.LockType;
 import io.holdfast.lock.contract.Deployment;
 import io.holdfast.lock.contract.KindsContractTest;
 import io.holdfast.lock.contract.RetentionContract;
@@ -41,8 +42,8 @@ public abstract class RedisContract extends KindsContractTest {
   }
 
   @Override
-  public void delete(LockKind.Family family, String lockName) {
-    deleteAt(uri(), family, lockName);
+  public void delete(LockType type, String lockName) {
+    deleteAt(uri(), type, lockName);
   }
 
   /**
@@ -72,18 +73,18 @@ public abstract class RedisContract extends KindsContractTest {
     return builder.connect();
   }
 
-  public static void deleteAt(String uri, LockKind.Family family, String lockName) {
-    assertThat(RawRedis.at(uri).command("DEL", keyOf(family, lockName))).startsWith(":");
+  public static void deleteAt(String uri, LockType type, String lockName) {
+    assertThat(RawRedis.at(uri).command("DEL", keyOf(type, lockName))).startsWith(":");
   }
 
   /** Returns whether the queue of a lock has a waiter. */
-  public static boolean hasWaiterAt(String uri, LockKind.Family family, String lockName) {
-    String queue = keyOf(family, lockName) + RedisKeys.QUEUE;
+  public static boolean hasWaiterAt(String uri, LockType type, String lockName) {
+    String queue = keyOf(type, lockName) + RedisKeys.QUEUE;
     return RawRedis.at(uri).command("EXISTS", queue).startsWith(":1");
   }
 
-  private static String keyOf(LockKind.Family family, String lockName) {
-    LockKind kind = new LockKind(family, 1, 1);
+  private static String keyOf(LockType type, String lockName) {
+    LockKind kind = new LockKind(type, 1, 1);
     return new RedisKeys("holdfast")
         .lock(new LeaseKey(lockName, kind, "any", Duration.ZERO, Duration.ZERO));
   }

@@ -2,6 +2,7 @@ package io.holdfast.examples.simulate;
 
 import io.holdfast.lock.Lease;
 import io.holdfast.lock.LeaseLostException;
+import io.holdfast.lock.LockType;
 import io.holdfast.lock.LockUnavailableException;
 import io.holdfast.lock.LossReason;
 import io.holdfast.lock.ReleaseResult;
@@ -33,8 +34,8 @@ final class Judge {
   private final Timeline timeline;
   private final Trace trace;
   private final List<Violation> violations = new ArrayList<>();
-  private final Map<LockKind.Family, List<Grant>> grants = new EnumMap<>(LockKind.Family.class);
-  private final Map<LockKind.Family, Long> highestWritten = new EnumMap<>(LockKind.Family.class);
+  private final Map<LockType, List<Grant>> grants = new EnumMap<>(LockType.class);
+  private final Map<LockType, Long> highestWritten = new EnumMap<>(LockType.class);
   private final List<Waiting> waiting = new ArrayList<>();
   private final List<Waiting> justTimedOut = new ArrayList<>();
   private final Set<Integer> jobTimes = new HashSet<>();
@@ -101,7 +102,7 @@ final class Judge {
       return;
     }
     List<Grant> earlier =
-        grants.computeIfAbsent(grant.want().kind().family(), any -> new ArrayList<>());
+        grants.computeIfAbsent(grant.want().kind().type(), any -> new ArrayList<>());
     earlier.stream().filter(grant::excludes).forEach(other -> compare(grant, other));
     judgePermits(grant, earlier);
     earlier.add(grant);
@@ -191,7 +192,7 @@ final class Judge {
     if (!grant.want().kind().isExclusive()) {
       return; // Holders of shared locks only read.
     }
-    LockKind.Family lock = grant.want().kind().family();
+    LockType lock = grant.want().kind().type();
     long highest = highestWritten.getOrDefault(lock, 0L);
     if (grant.token() >= highest) {
       highestWritten.put(lock, grant.token());
@@ -324,7 +325,7 @@ final class Judge {
   record Waiting(String client, Want want, long sinceNanos, long untilNanos) {
 
     boolean isForSameLock(Waiting other) {
-      return want.kind().family() == other.want().kind().family();
+      return want.kind().type() == other.want().kind().type();
     }
 
     /** The judge does not see when a multi-lock gets each part, so it cannot check its turn. */
@@ -408,7 +409,7 @@ final class Judge {
    */
   private void refusedInTime(Waiting request) {
     boolean isHeld =
-        grants.getOrDefault(LockKind.Family.MUTEX, List.of()).stream().anyMatch(Grant::isBelieved);
+        grants.getOrDefault(LockType.MUTEX, List.of()).stream().anyMatch(Grant::isBelieved);
     if (request.want() == Want.MUTEX && !isHeld) {
       long servedUntil =
           Math.min(timeline.nowNanos(), request.untilNanos())
@@ -429,7 +430,7 @@ final class Judge {
 
   /** Called when a lease was lost or is being released. */
   void ending(Grant grant) {
-    if (grant.want().kind().family() == LockKind.Family.MUTEX) {
+    if (grant.want().kind().type() == LockType.MUTEX) {
       mutexFreeSinceNanos = timeline.nowNanos();
     }
   }
@@ -450,7 +451,7 @@ final class Judge {
 
   /** Called before an operator deletes a lock. */
   void deleted(Want lock) {
-    for (Grant grant : grants.getOrDefault(lock.kind().family(), List.of())) {
+    for (Grant grant : grants.getOrDefault(lock.kind().type(), List.of())) {
       // By this time a grant that arrived as a message has been verified once.
       boolean isWatched = grant.machine().nanoTime() - grant.atNanos() > WATCHED_AFTER_NANOS;
       if (grant.want().kind().isExclusive() && isWatched && grant.isBelieved()) {

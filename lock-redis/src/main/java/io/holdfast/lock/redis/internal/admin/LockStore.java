@@ -162,7 +162,7 @@ final class LockStore {
   private CompletionStage<Void> readBatch(List<LockId> locks, Visitor visitor) {
     String[] scriptKeys =
         locks.stream()
-            .map(id -> keys.holders(id.family(), id.lockName()))
+            .map(id -> keys.holders(id.type(), id.lockName()))
             .flatMap(key -> Stream.of(key, key + copies.queue()))
             .toArray(String[]::new);
     String areMutexes = locks.get(0).type() == LockType.MUTEX ? "1" : "0";

@@ -2,9 +2,9 @@ package io.holdfast.lock.redis.internal.script;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.holdfast.lock.LockType;
 import io.holdfast.lock.spi.LeaseKey;
 import io.holdfast.lock.spi.LockKind;
-import io.holdfast.lock.spi.LockKind.Family;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.HashSet;
@@ -40,15 +40,15 @@ class RedisKeysTest {
   }
 
   @Test
-  void locksOfDifferentFamilies_withSameName_shareOnlyFencingCounter() {
+  void locksOfDifferentTypes_withSameName_shareOnlyFencingCounter() {
     RedisKeys keys = new RedisKeys("app", ServerProfile.CLUSTER);
 
     String fence = keys.fencingCounterOf("x");
-    assertThat(keys.shared(Family.READ_WRITE, "x"))
+    assertThat(keys.shared(LockType.READ_WRITE, "x"))
         .containsExactly("app:{x}:rw", "app:{x}:rw:queue", fence, "app:{x}:rw:capacity");
-    assertThat(keys.shared(Family.SEMAPHORE, "x")[0]).isEqualTo("app:{x}:permits");
-    assertThat(keys.shared(Family.ELECTION, "x")[0]).isEqualTo("app:{x}:leader");
-    assertThat(keys.shared(Family.ELECTION, "x")[4]).isEqualTo("app:{x}:leader:watchers");
+    assertThat(keys.shared(LockType.SEMAPHORE, "x")[0]).isEqualTo("app:{x}:permits");
+    assertThat(keys.shared(LockType.ELECTION, "x")[0]).isEqualTo("app:{x}:leader");
+    assertThat(keys.shared(LockType.ELECTION, "x")[4]).isEqualTo("app:{x}:leader:watchers");
   }
 
   /** With client tracking, a server remembers each key that a script declares. */
@@ -56,7 +56,7 @@ class RedisKeysTest {
   void scriptsOutsideCluster_declareNoKeysOfSharedLocks() {
     RedisKeys keys = new RedisKeys("app");
 
-    assertThat(keys.shared(Family.READ_WRITE, "x")).isEmpty();
+    assertThat(keys.shared(LockType.READ_WRITE, "x")).isEmpty();
     assertThat(keys.latch("x")).isEmpty();
     assertThat(keys.mutexes(List.of(mutex("x")))).isEmpty();
   }
@@ -66,13 +66,13 @@ class RedisKeysTest {
   void key_mapsBackToItsLockOnly(String name) {
     RedisKeys keys = new RedisKeys("app");
 
-    for (Family family : Family.values()) {
-      String key = keys.holders(family, name);
-      for (Family other : Family.values()) {
-        assertThat(keys.lockName(other, key)).isEqualTo(other == family ? name : null);
+    for (LockType type : LockType.values()) {
+      String key = keys.holders(type, name);
+      for (LockType other : LockType.values()) {
+        assertThat(keys.lockName(other, key)).isEqualTo(other == type ? name : null);
       }
     }
-    assertThat(keys.lockName(Family.MUTEX, "app:fence")).isNull();
+    assertThat(keys.lockName(LockType.MUTEX, "app:fence")).isNull();
   }
 
   @ParameterizedTest
@@ -83,8 +83,8 @@ class RedisKeysTest {
     for (String[] all :
         List.of(
             keys.mutex(name),
-            keys.shared(Family.READ_WRITE, name),
-            keys.shared(Family.ELECTION, name))) {
+            keys.shared(LockType.READ_WRITE, name),
+            keys.shared(LockType.ELECTION, name))) {
       assertThat(Arrays.stream(all).map(ClusterSlots::of).distinct()).hasSize(1);
     }
   }

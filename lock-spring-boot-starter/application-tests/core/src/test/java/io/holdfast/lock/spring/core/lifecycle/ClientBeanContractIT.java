@@ -3,11 +3,11 @@ package io.holdfast.lock.spring.core.lifecycle;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.lock.LockClient;
+import io.holdfast.lock.LockType;
 import io.holdfast.lock.contract.Deployment;
 import io.holdfast.lock.contract.KindsContractTest;
 import io.holdfast.lock.contract.RetentionContract;
 import io.holdfast.lock.redis.internal.script.RedisKeys;
-import io.holdfast.lock.spi.LockKind.Family;
 import io.holdfast.lock.spring.autoconfigure.LockAutoConfiguration;
 import io.holdfast.server.embedded.InMemoryRedis;
 import org.junit.jupiter.api.DisplayName;
@@ -53,9 +53,9 @@ class ClientBeanContractIT extends KindsContractTest {
   }
 
   @Override
-  public void delete(Family family, String lockName) {
+  public void delete(LockType type, String lockName) {
     try (Jedis redis = new Jedis("127.0.0.1", server.port(), 60_000)) {
-      redis.del(new RedisKeys("holdfast").holders(family, lockName));
+      redis.del(new RedisKeys("holdfast").holders(type, lockName));
     }
   }
 

@@ -2,20 +2,20 @@ package io.holdfast.lock.contract.promises;
 
 import io.holdfast.lock.LockClient;
 import io.holdfast.lock.LockOptions;
-import io.holdfast.lock.spi.LockKind.Family;
+import io.holdfast.lock.LockType;
 import java.util.List;
 
 /**
  * The locks under test, each with a conflicting request that cannot be granted at the same time.
  */
-enum LockType {
-  MUTEX(Family.MUTEX, true) {
+enum TestedLock {
+  MUTEX(LockType.MUTEX, true) {
     @Override
     LockRequest request(LockClient client, String name, LockOptions options) {
       return LockRequest.of(client.lock(name, options));
     }
   },
-  MULTI_LOCK(Family.MUTEX, true) {
+  MULTI_LOCK(LockType.MUTEX, true) {
     @Override
     LockRequest request(LockClient client, String name, LockOptions options) {
       return LockRequest.of(client.multiLock(List.of(name, name + ":other"), options));
@@ -26,7 +26,7 @@ enum LockType {
       return MUTEX.request(client, name, options);
     }
   },
-  READER(Family.READ_WRITE, false) {
+  READER(LockType.READ_WRITE, false) {
     @Override
     LockRequest request(LockClient client, String name, LockOptions options) {
       return LockRequest.of(client.readWriteLock(name, options).readLock());
@@ -37,7 +37,7 @@ enum LockType {
       return WRITER.request(client, name, options);
     }
   },
-  WRITER(Family.READ_WRITE, true) {
+  WRITER(LockType.READ_WRITE, true) {
     @Override
     LockRequest request(LockClient client, String name, LockOptions options) {
       return LockRequest.of(client.readWriteLock(name, options).writeLock());
@@ -48,7 +48,7 @@ enum LockType {
       return READER.request(client, name, options);
     }
   },
-  ONE_PERMIT(Family.SEMAPHORE, false) {
+  ONE_PERMIT(LockType.SEMAPHORE, false) {
     @Override
     LockRequest request(LockClient client, String name, LockOptions options) {
       return LockRequest.of(client.semaphore(name, PERMITS, options).permit());
@@ -59,7 +59,7 @@ enum LockType {
       return ALL_PERMITS.request(client, name, options);
     }
   },
-  ALL_PERMITS(Family.SEMAPHORE, true) {
+  ALL_PERMITS(LockType.SEMAPHORE, true) {
     @Override
     LockRequest request(LockClient client, String name, LockOptions options) {
       return LockRequest.of(client.semaphore(name, PERMITS, options).permits(PERMITS));
@@ -70,7 +70,7 @@ enum LockType {
       return ONE_PERMIT.request(client, name, options);
     }
   },
-  LEADER(Family.ELECTION, true) {
+  LEADER(LockType.ELECTION, true) {
     @Override
     LockRequest request(LockClient client, String name, LockOptions options) {
       return LockRequest.of(client.election(name, options));
@@ -79,11 +79,11 @@ enum LockType {
 
   private static final int PERMITS = 3;
 
-  private final Family family;
+  private final LockType type;
   private final boolean excludesItself;
 
-  LockType(Family family, boolean excludesItself) {
-    this.family = family;
+  TestedLock(LockType type, boolean excludesItself) {
+    this.type = type;
     this.excludesItself = excludesItself;
   }
 
@@ -95,9 +95,9 @@ enum LockType {
     return request(client, name, options);
   }
 
-  /** Returns the family of the lock. */
-  Family family() {
-    return family;
+  /** Returns the type of the lock. */
+  LockType type() {
+    return type;
   }
 
   /** Returns whether only one lease can be held at a time. */
@@ -110,6 +110,6 @@ enum LockType {
    * because every change by another holder would require a verification.
    */
   boolean isLossDetectedEarly() {
-    return excludesItself && family != Family.SEMAPHORE;
+    return excludesItself && type != LockType.SEMAPHORE;
   }
 }
