@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.holdfast.lock.BackendException;
 import io.holdfast.lock.Lease;
 import io.holdfast.lock.LeaseState;
 import io.holdfast.lock.LockOptions;
 import io.holdfast.lock.spi.AcquireReply.Granted;
-import io.holdfast.lock.spi.BackendException;
 import io.holdfast.lock.spi.LockBackend;
 import io.holdfast.lock.spi.ReleaseReply;
 import io.holdfast.lock.spi.RenewalReply;

@@ -1,6 +1,6 @@
 package io.holdfast.lock.engine;
 
-import io.holdfast.lock.spi.BackendException;
+import io.holdfast.lock.BackendException;
 import io.holdfast.lock.spi.LeaseKey;
 import io.holdfast.lock.spi.LockBackend;
 import io.holdfast.lock.spi.SynchronizerBackend;

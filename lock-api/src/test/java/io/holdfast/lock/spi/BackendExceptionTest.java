@@ -2,6 +2,7 @@ package io.holdfast.lock.spi;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.holdfast.lock.BackendException;
 import org.junit.jupiter.api.Test;
 
 class BackendExceptionTest {

@@ -1,6 +1,6 @@
 package io.holdfast.lock.testkit;
 
-import io.holdfast.lock.spi.BackendException;
+import io.holdfast.lock.BackendException;
 import io.holdfast.lock.testkit.MemoryBackend.Fault;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

@@ -1,8 +1,8 @@
 package io.holdfast.lock.redlock;
 
+import io.holdfast.lock.BackendException;
 import io.holdfast.lock.internal.Durations;
 import io.holdfast.lock.redis.RedisLocks;
-import io.holdfast.lock.spi.BackendException;
 import io.holdfast.lock.spi.BlockingWait;
 import io.holdfast.lock.spi.LeaseKey;
 import io.holdfast.lock.spi.TimeSource;

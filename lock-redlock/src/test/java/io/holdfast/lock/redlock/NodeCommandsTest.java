@@ -3,11 +3,11 @@ package io.holdfast.lock.redlock;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.holdfast.lock.BackendException;
 import io.holdfast.lock.redis.RedisNode;
 import io.holdfast.lock.redis.RedisScript;
 import io.holdfast.lock.redis.testing.ManualClockServer;
 import io.holdfast.lock.redis.testing.ManualClockServer.Message;
-import io.holdfast.lock.spi.BackendException;
 import io.holdfast.lock.spi.LeaseKey;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;

@@ -2,12 +2,12 @@ package io.holdfast.lock.redlock;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.holdfast.lock.BackendException;
 import io.holdfast.lock.Lease;
 import io.holdfast.lock.LeaseState;
 import io.holdfast.lock.LockOptions;
 import io.holdfast.lock.engine.runtime.RenewalReplies;
 import io.holdfast.lock.spi.AcquireReply;
-import io.holdfast.lock.spi.BackendException;
 import io.holdfast.lock.spi.GrantListener;
 import io.holdfast.lock.spi.LeaseKey;
 import io.holdfast.lock.spi.ReleaseReply;

@@ -3,8 +3,8 @@ package io.holdfast.lock.redlock;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 
+import io.holdfast.lock.BackendException;
 import io.holdfast.lock.spi.AcquireReply;
-import io.holdfast.lock.spi.BackendException;
 import io.holdfast.lock.spi.LeaseKey;
 import io.holdfast.lock.spi.ReleaseReply;
 import io.holdfast.lock.spi.Renewal;

@@ -1,9 +1,9 @@
 package io.holdfast.lock.redlock;
 
+import io.holdfast.lock.BackendException;
 import io.holdfast.lock.redis.RedisNode;
 import io.holdfast.lock.redis.RedisScript;
 import io.holdfast.lock.redis.ServerFacts;
-import io.holdfast.lock.spi.BackendException;
 import io.holdfast.lock.testkit.VirtualRuntime;
 import io.holdfast.server.engine.command.Session;
 import java.time.Duration;

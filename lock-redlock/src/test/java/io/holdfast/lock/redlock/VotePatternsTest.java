@@ -2,8 +2,8 @@ package io.holdfast.lock.redlock;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.holdfast.lock.BackendException;
 import io.holdfast.lock.spi.AcquireReply;
-import io.holdfast.lock.spi.BackendException;
 import io.holdfast.lock.spi.GrantListener;
 import io.holdfast.lock.spi.LeaseKey;
 import java.time.Duration;

@@ -1,7 +1,7 @@
 package io.holdfast.examples.orderservice;
 
+import io.holdfast.lock.BackendException;
 import io.holdfast.lock.redis.RedisLocks;
-import io.holdfast.lock.spi.BackendException;
 import io.holdfast.server.embedded.InMemoryRedis;
 import java.net.URI;
 import java.util.ArrayList;

@@ -1,7 +1,7 @@
 package io.holdfast.examples.redlock;
 
 import io.holdfast.examples.launch.ExitStatus;
-import io.holdfast.lock.spi.BackendException;
+import io.holdfast.lock.BackendException;
 import java.io.PrintStream;
 import java.util.ArrayList;
 import java.util.List;

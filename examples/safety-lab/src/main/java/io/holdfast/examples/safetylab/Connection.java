@@ -1,6 +1,6 @@
 package io.holdfast.examples.safetylab;
 
-import io.holdfast.lock.spi.BackendException;
+import io.holdfast.lock.BackendException;
 import io.holdfast.server.embedded.VirtualRedis;
 import io.holdfast.server.host.Conversation;
 import io.holdfast.server.host.Dialer;

@@ -1,9 +1,9 @@
 package io.holdfast.examples.safetylab;
 
+import io.holdfast.lock.BackendException;
 import io.holdfast.lock.redis.RedisNode;
 import io.holdfast.lock.redis.RedisScript;
 import io.holdfast.lock.redis.ServerFacts;
-import io.holdfast.lock.spi.BackendException;
 import io.holdfast.server.protocol.Reply;
 import java.time.Duration;
 import java.util.ArrayList;

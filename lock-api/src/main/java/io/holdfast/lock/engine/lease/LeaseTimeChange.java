@@ -1,11 +1,11 @@
 package io.holdfast.lock.engine.lease;
 
+import io.holdfast.lock.BackendException;
 import io.holdfast.lock.Lease;
 import io.holdfast.lock.LockOptions;
 import io.holdfast.lock.LockUnavailableException;
 import io.holdfast.lock.engine.runtime.Engine;
 import io.holdfast.lock.engine.runtime.ReplyWait;
-import io.holdfast.lock.spi.BackendException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

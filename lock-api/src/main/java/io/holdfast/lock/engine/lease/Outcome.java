@@ -1,9 +1,9 @@
 package io.holdfast.lock.engine.lease;
 
+import io.holdfast.lock.BackendException;
 import io.holdfast.lock.LockContention;
 import io.holdfast.lock.internal.Durations;
 import io.holdfast.lock.spi.AcquireReply;
-import io.holdfast.lock.spi.BackendException;
 import io.holdfast.lock.spi.LockEvents;
 import io.holdfast.lock.spi.LockEvents.AcquireEnd;
 import java.time.Duration;

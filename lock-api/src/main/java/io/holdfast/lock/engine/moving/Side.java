@@ -1,9 +1,9 @@
 package io.holdfast.lock.engine.moving;
 
+import io.holdfast.lock.BackendException;
 import io.holdfast.lock.LockType;
 import io.holdfast.lock.engine.runtime.RenewalReplies;
 import io.holdfast.lock.engine.runtime.Stages;
-import io.holdfast.lock.spi.BackendException;
 import io.holdfast.lock.spi.LeaseKey;
 import io.holdfast.lock.spi.LockBackend;
 import io.holdfast.lock.spi.LockId;

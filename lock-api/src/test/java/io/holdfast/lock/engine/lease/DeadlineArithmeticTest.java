@@ -2,6 +2,7 @@ package io.holdfast.lock.engine.lease;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.holdfast.lock.BackendException;
 import io.holdfast.lock.Lease;
 import io.holdfast.lock.LeaseEnd;
 import io.holdfast.lock.LeaseState;
@@ -10,7 +11,6 @@ import io.holdfast.lock.LossReason;
 import io.holdfast.lock.engine.DefaultLockClient;
 import io.holdfast.lock.engine.ScriptedBackend;
 import io.holdfast.lock.spi.AcquireReply.Granted;
-import io.holdfast.lock.spi.BackendException;
 import io.holdfast.lock.spi.RenewalReply;
 import io.holdfast.lock.testkit.VirtualRuntime;
 import java.time.Duration;

@@ -2,6 +2,7 @@ package io.holdfast.lock.engine.lease;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.holdfast.lock.BackendException;
 import io.holdfast.lock.Lease;
 import io.holdfast.lock.LockOptions;
 import io.holdfast.lock.ReleaseResult;
@@ -11,7 +12,6 @@ import io.holdfast.lock.engine.ScriptedBackend.Batch;
 import io.holdfast.lock.engine.ScriptedBackend.Request;
 import io.holdfast.lock.spi.AcquireReply.Granted;
 import io.holdfast.lock.spi.AcquireReply.Taken;
-import io.holdfast.lock.spi.BackendException;
 import io.holdfast.lock.spi.ReleaseReply;
 import io.holdfast.lock.spi.RenewalReply;
 import io.holdfast.lock.testkit.VirtualRuntime;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import io.holdfast.lock.BackendException;
 import io.holdfast.lock.DistributedLock;
 import io.holdfast.lock.DistributedSemaphore;
 import io.holdfast.lock.Lease;
@@ -17,7 +18,6 @@ import io.holdfast.lock.engine.SlowBackend;
 import io.holdfast.lock.engine.locks.ClientShutdown;
 import io.holdfast.lock.engine.locks.LockFactory;
 import io.holdfast.lock.spi.AcquireReply;
-import io.holdfast.lock.spi.BackendException;
 import io.holdfast.lock.spi.LockBackend;
 import io.holdfast.lock.spi.ReleaseReply;
 import io.holdfast.lock.testkit.MemoryBackend;

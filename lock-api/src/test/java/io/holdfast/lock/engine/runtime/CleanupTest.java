@@ -2,9 +2,9 @@ package io.holdfast.lock.engine.runtime;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.holdfast.lock.BackendException;
 import io.holdfast.lock.engine.ScriptedBackend;
 import io.holdfast.lock.engine.ScriptedBackend.Release;
-import io.holdfast.lock.spi.BackendException;
 import io.holdfast.lock.spi.LeaseKey;
 import io.holdfast.lock.testkit.VirtualRuntime;
 import java.time.Duration;

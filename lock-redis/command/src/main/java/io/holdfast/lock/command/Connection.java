@@ -1,5 +1,6 @@
 package io.holdfast.lock.command;
 
+import io.holdfast.lock.BackendException;
 import io.holdfast.lock.LockClient;
 import io.holdfast.lock.LockOptions;
 import io.holdfast.lock.command.QuorumProbe.Announcement;
@@ -9,7 +10,6 @@ import io.holdfast.lock.redis.RedisIdentity;
 import io.holdfast.lock.redis.RedisLocks;
 import io.holdfast.lock.redlock.DelayedRestart;
 import io.holdfast.lock.redlock.RedLocks;
-import io.holdfast.lock.spi.BackendException;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.Comparator;

@@ -1,7 +1,7 @@
 package io.holdfast.lock.command;
 
+import io.holdfast.lock.BackendException;
 import io.holdfast.lock.LockException;
-import io.holdfast.lock.spi.BackendException;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.util.List;

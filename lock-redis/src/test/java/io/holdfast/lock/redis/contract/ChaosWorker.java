@@ -1,5 +1,6 @@
 package io.holdfast.lock.redis.contract;
 
+import io.holdfast.lock.BackendException;
 import io.holdfast.lock.DistributedLock;
 import io.holdfast.lock.Lease;
 import io.holdfast.lock.LockClient;
@@ -8,7 +9,6 @@ import io.holdfast.lock.LockTimeoutException;
 import io.holdfast.lock.LockUnavailableException;
 import io.holdfast.lock.history.LeaseRecorder;
 import io.holdfast.lock.redis.RedisLocks;
-import io.holdfast.lock.spi.BackendException;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintStream;

@@ -2,9 +2,9 @@ package io.holdfast.lock.redis.contract;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.holdfast.lock.BackendException;
 import io.holdfast.lock.LeaseLostException;
 import io.holdfast.lock.LockUnavailableException;
-import io.holdfast.lock.spi.BackendException;
 import io.micrometer.core.instrument.Measurement;
 import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.MeterRegistry;

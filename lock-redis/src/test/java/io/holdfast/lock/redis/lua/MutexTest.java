@@ -8,7 +8,7 @@ import static io.holdfast.lock.spi.RenewalReply.NOT_OWNER;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.holdfast.lock.spi.BackendException;
+import io.holdfast.lock.BackendException;
 import io.holdfast.lock.spi.LockKind;
 import io.holdfast.lock.spi.ReleaseReply;
 import java.util.List;

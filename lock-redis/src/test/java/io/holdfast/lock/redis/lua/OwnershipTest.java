@@ -8,13 +8,13 @@ import static io.holdfast.lock.spi.Renewal.Shortening.NEVER;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.holdfast.lock.BackendException;
 import io.holdfast.lock.ForcedRelease;
 import io.holdfast.lock.redis.internal.protocol.ReplicaAcknowledger;
 import io.holdfast.lock.redis.internal.script.MasterConnections;
 import io.holdfast.lock.redis.testing.ManualClockServer.Message;
 import io.holdfast.lock.spi.AcquireReply;
 import io.holdfast.lock.spi.AcquireReply.Taken;
-import io.holdfast.lock.spi.BackendException;
 import io.holdfast.lock.spi.ReleaseReply;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -7,9 +7,9 @@ import static io.holdfast.lock.spi.RenewalReply.RENEWED;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.holdfast.lock.BackendException;
 import io.holdfast.lock.redis.internal.script.ServerProfile;
 import io.holdfast.lock.redis.internal.script.ServerProfile.KeyRule;
-import io.holdfast.lock.spi.BackendException;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;

@@ -1,12 +1,12 @@
 package io.holdfast.lock.redis.simulation;
 
+import io.holdfast.lock.BackendException;
 import io.holdfast.lock.redis.RedisNode;
 import io.holdfast.lock.redis.RedisScript;
 import io.holdfast.lock.redis.ServerFacts;
 import io.holdfast.lock.redis.internal.connection.FailureListener.Reason;
 import io.holdfast.lock.redis.internal.connection.Failures;
 import io.holdfast.lock.redis.internal.failover.Reconnector;
-import io.holdfast.lock.spi.BackendException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

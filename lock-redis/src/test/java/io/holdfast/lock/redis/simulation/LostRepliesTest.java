@@ -2,6 +2,7 @@ package io.holdfast.lock.redis.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.holdfast.lock.BackendException;
 import io.holdfast.lock.DistributedLock;
 import io.holdfast.lock.Lease;
 import io.holdfast.lock.LockClient;
@@ -12,7 +13,6 @@ import io.holdfast.lock.redis.RedisLocks;
 import io.holdfast.lock.redis.RedisNode;
 import io.holdfast.lock.redis.RedisScript;
 import io.holdfast.lock.redis.internal.script.Scripts;
-import io.holdfast.lock.spi.BackendException;
 import io.holdfast.lock.spi.LeaseKey;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;

@@ -1,9 +1,9 @@
 package io.holdfast.lock.redis.simulation;
 
+import io.holdfast.lock.BackendException;
 import io.holdfast.lock.redis.RedisNode;
 import io.holdfast.lock.redis.RedisScript;
 import io.holdfast.lock.redis.ServerFacts;
-import io.holdfast.lock.spi.BackendException;
 import io.holdfast.server.embedded.VirtualRedis;
 import io.holdfast.server.host.Conversation;
 import io.holdfast.server.host.Dialer;

@@ -2,8 +2,8 @@ package io.holdfast.lock.redis.testing;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import io.holdfast.lock.BackendException;
 import io.holdfast.lock.redis.RedisScript;
-import io.holdfast.lock.spi.BackendException;
 import io.holdfast.server.embedded.VirtualRedis;
 import io.holdfast.server.host.Conversation;
 import io.holdfast.server.host.Dialer;

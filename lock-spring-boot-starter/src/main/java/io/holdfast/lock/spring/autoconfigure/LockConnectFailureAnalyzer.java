@@ -1,7 +1,7 @@
 package io.holdfast.lock.spring.autoconfigure;
 
+import io.holdfast.lock.BackendException;
 import io.holdfast.lock.internal.UnsafeServerException;
-import io.holdfast.lock.spi.BackendException;
 import io.holdfast.lock.spring.internal.lifecycle.PreviousSideException;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;

@@ -1,9 +1,9 @@
 package io.holdfast.examples.simulate;
 
+import io.holdfast.lock.BackendException;
 import io.holdfast.lock.redis.RedisNode;
 import io.holdfast.lock.redis.RedisScript;
 import io.holdfast.lock.redis.ServerFacts;
-import io.holdfast.lock.spi.BackendException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.holdfast.lock.redis.internal.address;
 
+import io.holdfast.lock.BackendException;
 import io.holdfast.lock.redis.internal.connection.Failures;
-import io.holdfast.lock.spi.BackendException;
 import io.holdfast.lock.spi.TimeSource;
 import java.net.InetSocketAddress;
 import java.time.Duration;

@@ -4,6 +4,7 @@ import static java.util.stream.Collectors.groupingBy;
 import static java.util.stream.Collectors.joining;
 import static java.util.stream.Collectors.toList;
 
+import io.holdfast.lock.BackendException;
 import io.holdfast.lock.LockList;
 import io.holdfast.lock.LockType;
 import io.holdfast.lock.engine.runtime.Stages;
@@ -12,7 +13,6 @@ import io.holdfast.lock.redis.internal.script.KeyScanner;
 import io.holdfast.lock.redis.internal.script.RedisKeys;
 import io.holdfast.lock.redis.internal.script.ScriptExecutor;
 import io.holdfast.lock.redis.internal.script.Scripts;
-import io.holdfast.lock.spi.BackendException;
 import io.holdfast.lock.spi.LockId;
 import java.time.Duration;
 import java.util.ArrayList;

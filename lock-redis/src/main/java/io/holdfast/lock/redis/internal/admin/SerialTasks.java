@@ -1,6 +1,6 @@
 package io.holdfast.lock.redis.internal.admin;
 
-import io.holdfast.lock.spi.BackendException;
+import io.holdfast.lock.BackendException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;

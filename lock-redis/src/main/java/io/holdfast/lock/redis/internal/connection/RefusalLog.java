@@ -1,7 +1,7 @@
 package io.holdfast.lock.redis.internal.connection;
 
+import io.holdfast.lock.BackendException;
 import io.holdfast.lock.internal.Durations;
-import io.holdfast.lock.spi.BackendException;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongSupplier;

@@ -1,5 +1,6 @@
 package io.holdfast.lock.redis.internal.failover;
 
+import io.holdfast.lock.BackendException;
 import io.holdfast.lock.engine.runtime.Stages;
 import io.holdfast.lock.redis.internal.address.HostName;
 import io.holdfast.lock.redis.internal.address.PinningClient;
@@ -12,7 +13,6 @@ import io.holdfast.lock.redis.internal.connection.KeepAlive;
 import io.holdfast.lock.redis.internal.connection.NettyTimeSource;
 import io.holdfast.lock.redis.internal.connection.Timeouts;
 import io.holdfast.lock.redis.internal.failover.SentinelRoute.MasterAddress;
-import io.holdfast.lock.spi.BackendException;
 import io.lettuce.core.RedisChannelHandler;
 import io.lettuce.core.RedisClient;
 import io.lettuce.core.RedisCommandExecutionException;

@@ -1,5 +1,6 @@
 package io.holdfast.lock.redis.internal.failover;
 
+import io.holdfast.lock.BackendException;
 import io.holdfast.lock.engine.runtime.Stages;
 import io.holdfast.lock.redis.internal.connection.Closing;
 import io.holdfast.lock.redis.internal.connection.Endpoint;
@@ -9,7 +10,6 @@ import io.holdfast.lock.redis.internal.connection.KeepAlive;
 import io.holdfast.lock.redis.internal.connection.ServerCheck;
 import io.holdfast.lock.redis.internal.connection.ServerConnection;
 import io.holdfast.lock.redis.internal.connection.ServerHello;
-import io.holdfast.lock.spi.BackendException;
 import io.holdfast.lock.spi.TimeSource;
 import io.lettuce.core.RedisChannelHandler;
 import io.lettuce.core.RedisConnectionStateListener;

@@ -1,9 +1,9 @@
 package io.holdfast.lock.redis.internal.failover;
 
+import io.holdfast.lock.BackendException;
 import io.holdfast.lock.redis.internal.connection.FailureListener.Reason;
 import io.holdfast.lock.redis.internal.connection.Failures;
 import io.holdfast.lock.redis.internal.failover.Session.Subscription;
-import io.holdfast.lock.spi.BackendException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;

@@ -1,10 +1,10 @@
 package io.holdfast.lock.redis.internal.protocol;
 
+import io.holdfast.lock.BackendException;
 import io.holdfast.lock.redis.internal.script.RedisKeys;
 import io.holdfast.lock.redis.internal.script.ScriptArguments;
 import io.holdfast.lock.redis.internal.script.ScriptExecutor;
 import io.holdfast.lock.redis.internal.script.Scripts;
-import io.holdfast.lock.spi.BackendException;
 import io.holdfast.lock.spi.LeaseKey;
 import io.holdfast.lock.spi.LockKind;
 import io.holdfast.lock.spi.ReleaseReply;

@@ -1,5 +1,6 @@
 package io.holdfast.lock.redis.internal.protocol;
 
+import io.holdfast.lock.BackendException;
 import io.holdfast.lock.Guarantee;
 import io.holdfast.lock.redis.internal.script.MasterConnections;
 import io.holdfast.lock.redis.internal.script.RedisKeys;
@@ -7,7 +8,6 @@ import io.holdfast.lock.redis.internal.script.ScriptArguments;
 import io.holdfast.lock.redis.internal.script.ScriptExecutor;
 import io.holdfast.lock.redis.internal.script.Scripts;
 import io.holdfast.lock.spi.AcquireReply;
-import io.holdfast.lock.spi.BackendException;
 import io.holdfast.lock.spi.LeaseKey;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,10 +1,10 @@
 package io.holdfast.lock.redis.internal.script;
 
+import io.holdfast.lock.BackendException;
 import io.holdfast.lock.engine.runtime.Stages;
 import io.holdfast.lock.internal.Durations;
 import io.holdfast.lock.redis.RedisNode;
 import io.holdfast.lock.redis.RedisScript;
-import io.holdfast.lock.spi.BackendException;
 import io.holdfast.lock.spi.TimeSource;
 import java.time.Duration;
 import java.util.List;

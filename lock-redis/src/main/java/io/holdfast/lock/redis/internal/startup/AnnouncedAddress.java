@@ -1,5 +1,6 @@
 package io.holdfast.lock.redis.internal.startup;
 
+import io.holdfast.lock.BackendException;
 import io.holdfast.lock.redis.internal.address.HostName;
 import io.holdfast.lock.redis.internal.address.JvmResolver;
 import io.holdfast.lock.redis.internal.address.PinningClient;
@@ -11,7 +12,6 @@ import io.holdfast.lock.redis.internal.connection.RunningTimer;
 import io.holdfast.lock.redis.internal.connection.ServerConnection;
 import io.holdfast.lock.redis.internal.connection.Timeouts;
 import io.holdfast.lock.redis.internal.failover.Master;
-import io.holdfast.lock.spi.BackendException;
 import io.holdfast.lock.spi.BlockingWait;
 import io.lettuce.core.RedisClient;
 import io.lettuce.core.RedisURI;

@@ -1,6 +1,6 @@
 package io.holdfast.lock.redis.internal.startup;
 
-import io.holdfast.lock.spi.BackendException;
+import io.holdfast.lock.BackendException;
 import io.lettuce.core.SslOptions;
 import java.io.IOException;
 import java.io.Serial;

@@ -2,7 +2,7 @@ package io.holdfast.lock.redis.internal.address;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.holdfast.lock.spi.BackendException;
+import io.holdfast.lock.BackendException;
 import io.holdfast.lock.testkit.VirtualRuntime;
 import io.netty.util.NetUtil;
 import java.net.InetSocketAddress;

@@ -4,8 +4,8 @@ import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import ch.qos.logback.classic.Level;
+import io.holdfast.lock.BackendException;
 import io.holdfast.lock.redis.testing.LogWarnings;
-import io.holdfast.lock.spi.BackendException;
 import org.junit.jupiter.api.Test;
 
 /** One log message when a server starts to reject requests, and one when it accepts them again. */

@@ -3,8 +3,8 @@ package io.holdfast.lock.redis.internal.connection;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.holdfast.lock.BackendException;
 import io.holdfast.lock.redis.ServerFacts;
-import io.holdfast.lock.spi.BackendException;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 

@@ -5,7 +5,7 @@ import static io.holdfast.lock.redis.internal.connection.ServerState.MIN_SILENCE
 import static io.holdfast.lock.redis.internal.connection.ServerState.RETRY_PAUSE;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.holdfast.lock.spi.BackendException;
+import io.holdfast.lock.BackendException;
 import io.lettuce.core.ClientOptions;
 import io.lettuce.core.RedisChannelHandler;
 import io.lettuce.core.protocol.DefaultEndpoint;

@@ -3,6 +3,7 @@ package io.holdfast.lock.redis.internal.failover;
 import static io.holdfast.lock.redis.testing.ReplicatedServers.inTime;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.holdfast.lock.BackendException;
 import io.holdfast.lock.engine.runtime.Stages;
 import io.holdfast.lock.redis.internal.connection.Endpoint;
 import io.holdfast.lock.redis.internal.failover.Route.Destination;
@@ -11,7 +12,6 @@ import io.holdfast.lock.redis.testing.RawRedis;
 import io.holdfast.lock.redis.testing.ServerFixture;
 import io.holdfast.lock.redis.testing.TestServer;
 import io.holdfast.lock.redis.testing.TestServer.OnEmbedded;
-import io.holdfast.lock.spi.BackendException;
 import io.holdfast.lock.testkit.VirtualRuntime;
 import io.lettuce.core.ClientOptions;
 import io.lettuce.core.RedisClient;

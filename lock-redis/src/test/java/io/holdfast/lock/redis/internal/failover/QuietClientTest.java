@@ -2,12 +2,12 @@ package io.holdfast.lock.redis.internal.failover;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.holdfast.lock.BackendException;
 import io.holdfast.lock.redis.RedisLocks;
 import io.holdfast.lock.redis.internal.address.HostName;
 import io.holdfast.lock.redis.internal.address.HostNames;
 import io.holdfast.lock.redis.internal.connection.FailureListener;
 import io.holdfast.lock.redis.internal.failover.SentinelRoute.MasterAddress;
-import io.holdfast.lock.spi.BackendException;
 import io.holdfast.lock.testkit.VirtualRuntime;
 import io.lettuce.core.RedisURI;
 import io.netty.util.NetUtil;

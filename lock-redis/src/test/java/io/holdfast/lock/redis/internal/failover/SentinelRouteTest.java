@@ -2,8 +2,8 @@ package io.holdfast.lock.redis.internal.failover;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.holdfast.lock.BackendException;
 import io.holdfast.lock.redis.internal.failover.SentinelRoute.MasterAddress;
-import io.holdfast.lock.spi.BackendException;
 import io.holdfast.lock.testkit.VirtualRuntime;
 import io.lettuce.core.RedisURI;
 import java.time.Duration;

@@ -3,6 +3,7 @@ package io.holdfast.lock.redis.internal.protocol;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.holdfast.lock.BackendException;
 import io.holdfast.lock.engine.runtime.RenewalReplies;
 import io.holdfast.lock.redis.internal.script.RedisKeys;
 import io.holdfast.lock.redis.internal.script.ScriptArguments;
@@ -10,7 +11,6 @@ import io.holdfast.lock.redis.internal.script.Scripts;
 import io.holdfast.lock.redis.internal.script.ServerProfile;
 import io.holdfast.lock.redis.testing.ScriptedInbox;
 import io.holdfast.lock.redis.testing.ScriptedNode;
-import io.holdfast.lock.spi.BackendException;
 import io.holdfast.lock.spi.LeaseKey;
 import io.holdfast.lock.spi.LockKind;
 import io.holdfast.lock.spi.Renewal;

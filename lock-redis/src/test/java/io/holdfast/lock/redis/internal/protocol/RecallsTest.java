@@ -2,13 +2,13 @@ package io.holdfast.lock.redis.internal.protocol;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.holdfast.lock.BackendException;
 import io.holdfast.lock.redis.internal.script.RedisKeys;
 import io.holdfast.lock.redis.internal.script.ScriptArguments;
 import io.holdfast.lock.redis.internal.script.Scripts;
 import io.holdfast.lock.redis.testing.ScriptedInbox;
 import io.holdfast.lock.redis.testing.ScriptedNode;
 import io.holdfast.lock.spi.AcquireReply;
-import io.holdfast.lock.spi.BackendException;
 import io.holdfast.lock.spi.LeaseKey;
 import io.holdfast.lock.spi.LockKind;
 import io.holdfast.lock.spi.RenewalReply;

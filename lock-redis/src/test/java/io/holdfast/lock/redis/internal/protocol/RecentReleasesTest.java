@@ -2,7 +2,7 @@ package io.holdfast.lock.redis.internal.protocol;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.holdfast.lock.spi.BackendException;
+import io.holdfast.lock.BackendException;
 import io.holdfast.lock.spi.LeaseKey;
 import io.holdfast.lock.spi.ReleaseReply;
 import io.holdfast.lock.spi.RenewalReply;

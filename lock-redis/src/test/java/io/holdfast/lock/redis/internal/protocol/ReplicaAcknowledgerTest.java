@@ -2,6 +2,7 @@ package io.holdfast.lock.redis.internal.protocol;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.holdfast.lock.BackendException;
 import io.holdfast.lock.Guarantee;
 import io.holdfast.lock.redis.RedisScript;
 import io.holdfast.lock.redis.internal.script.MasterConnections;
@@ -12,7 +13,6 @@ import io.holdfast.lock.redis.internal.script.ServerProfile;
 import io.holdfast.lock.redis.testing.ScriptedInbox;
 import io.holdfast.lock.redis.testing.ScriptedNode;
 import io.holdfast.lock.spi.AcquireReply;
-import io.holdfast.lock.spi.BackendException;
 import io.holdfast.lock.spi.LeaseKey;
 import io.holdfast.lock.testkit.VirtualRuntime;
 import java.time.Duration;

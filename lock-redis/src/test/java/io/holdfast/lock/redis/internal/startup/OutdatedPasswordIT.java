@@ -4,10 +4,10 @@ import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThatNoException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.holdfast.lock.BackendException;
 import io.holdfast.lock.redis.RedisLocks;
 import io.holdfast.lock.redis.testing.RawRedis;
 import io.holdfast.lock.redis.testing.UnknownHosts;
-import io.holdfast.lock.spi.BackendException;
 import io.holdfast.server.embedded.ClusterTopology;
 import io.holdfast.server.embedded.Topology;
 import io.lettuce.core.RedisCredentials;

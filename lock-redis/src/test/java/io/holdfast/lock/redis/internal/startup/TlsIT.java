@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatNoException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.holdfast.lock.BackendException;
 import io.holdfast.lock.Lease;
 import io.holdfast.lock.LockClient;
 import io.holdfast.lock.redis.RedisLocks;
 import io.holdfast.lock.redis.testing.RedisWarmUp;
-import io.holdfast.lock.spi.BackendException;
 import io.holdfast.server.embedded.TlsCertificate;
 import io.holdfast.server.testing.EitherServer;
 import io.holdfast.server.testing.EitherServer.Kind;

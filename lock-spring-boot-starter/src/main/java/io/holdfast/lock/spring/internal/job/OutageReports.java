@@ -1,8 +1,8 @@
 package io.holdfast.lock.spring.internal.job;
 
+import io.holdfast.lock.BackendException;
 import io.holdfast.lock.LockException;
 import io.holdfast.lock.LockUnavailableException;
-import io.holdfast.lock.spi.BackendException;
 import java.lang.reflect.Field;
 import java.util.Collection;
 import java.util.Objects;

@@ -1,7 +1,7 @@
 package io.holdfast.lock.spring.internal.lifecycle;
 
+import io.holdfast.lock.BackendException;
 import io.holdfast.lock.LockClient;
-import io.holdfast.lock.spi.BackendException;
 import java.time.Duration;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;

@@ -1,6 +1,6 @@
 package io.holdfast.lock.spring.internal.lifecycle;
 
-import io.holdfast.lock.spi.BackendException;
+import io.holdfast.lock.BackendException;
 import java.io.Serial;
 
 /** The cause of a failure to connect if the previous side of a move has failed. */

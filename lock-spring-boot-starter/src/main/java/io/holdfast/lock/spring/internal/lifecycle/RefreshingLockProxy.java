@@ -1,5 +1,6 @@
 package io.holdfast.lock.spring.internal.lifecycle;
 
+import io.holdfast.lock.BackendException;
 import io.holdfast.lock.DistributedLatch;
 import io.holdfast.lock.DistributedLock;
 import io.holdfast.lock.DistributedReadWriteLock;
@@ -9,7 +10,6 @@ import io.holdfast.lock.LockAdmin;
 import io.holdfast.lock.LockUnavailableException;
 import io.holdfast.lock.ReentrantDistributedLock;
 import io.holdfast.lock.ReentrantDistributedReadWriteLock;
-import io.holdfast.lock.spi.BackendException;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;

@@ -2,9 +2,9 @@ package io.holdfast.lock.spring.internal.job;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.holdfast.lock.BackendException;
 import io.holdfast.lock.Lease;
 import io.holdfast.lock.LockUnavailableException;
-import io.holdfast.lock.spi.BackendException;
 import io.holdfast.lock.spring.internal.job.JobReport.Result;
 import io.holdfast.lock.spring.internal.job.JobReport.Skip;
 import io.holdfast.lock.spring.internal.job.JobSchedule.Cron;

@@ -3,8 +3,8 @@ package io.holdfast.lock.spring.internal.lifecycle;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.holdfast.lock.BackendException;
 import io.holdfast.lock.LockClient;
-import io.holdfast.lock.spi.BackendException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;

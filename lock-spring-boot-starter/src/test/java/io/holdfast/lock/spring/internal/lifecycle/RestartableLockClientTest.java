@@ -2,8 +2,8 @@ package io.holdfast.lock.spring.internal.lifecycle;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.holdfast.lock.BackendException;
 import io.holdfast.lock.LockClient;
-import io.holdfast.lock.spi.BackendException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;

@@ -10,7 +10,7 @@ import static org.assertj.core.api.Assertions.assertThatNoException;
 import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
-import io.holdfast.lock.spi.BackendException;
+import io.holdfast.lock.BackendException;
 import io.holdfast.lock.spring.autoconfigure.LockSetupException;
 import io.holdfast.lock.spring.failover.ConnectAttempt.Style;
 import io.holdfast.lock.spring.failover.ConnectAttempt.Trust;

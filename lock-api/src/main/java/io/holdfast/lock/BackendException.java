@@ -1,4 +1,4 @@
-package io.holdfast.lock.spi;
+package io.holdfast.lock;
 
 import java.io.Serial;
 import org.jspecify.annotations.Nullable;
