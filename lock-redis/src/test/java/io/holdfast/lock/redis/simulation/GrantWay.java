@@ -19,7 +19,7 @@ enum GrantWay {
   REPEATED_REQUEST,
 
   /** In the reply to the release of an earlier lease of the same client. */
-  WITH_RELEASE("LockBackend.releaseAndAcquire", "LockBackend.handOver"),
+  WITH_RELEASE("LockBackend.releaseAndAcquire"),
 
   /** Without a request, from a lock that the client has retained. */
   RETAINED("NamedLock.serveLocally"),
