@@ -73,9 +73,7 @@ record Side(String name, LockBackend backend) {
 
   /** Raises the fencing counter for a half that has just been granted or renewed. */
   CompletionStage<Boolean> raiseCounter(LeaseKey key, long token) {
-    return backend instanceof FencingCounter counter
-        ? counter.raiseCounter(translate(key), token).thenApply(raised -> true)
-        : backend.raiseFencingTokens(translate(key), token);
+    return backend.raiseCounter(translate(key), token);
   }
 
   /** Returns the same failure with the name of this side in its message. */

@@ -8,7 +8,6 @@ import io.holdfast.lock.Lease;
 import io.holdfast.lock.LockClient;
 import io.holdfast.lock.LockOptions;
 import io.holdfast.lock.engine.locks.LockFactory;
-import io.holdfast.lock.engine.moving.ShardedBackend;
 import io.holdfast.lock.redis.RedisLocks;
 import io.holdfast.lock.redis.RedisNode;
 import io.holdfast.lock.redis.RedisScript;
@@ -149,7 +148,7 @@ class LostRepliesTest extends VirtualServerFixture {
   @Test
   void acquire_afterTheHealthCheckOfAMove_runsOneScript() {
     endOutageAfterAFailedCall();
-    var backend = (ShardedBackend) LockFactory.engineOf(deaf.admin()).orElseThrow().backend;
+    var backend = LockFactory.engineOf(deaf.admin()).orElseThrow().backend;
     await(backend.checkHealthOfShard(new LeaseKey(NAME, "token", LEASE_TIME, Duration.ZERO)));
     resetCounts();
 
