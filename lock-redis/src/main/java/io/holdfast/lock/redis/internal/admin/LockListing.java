@@ -251,7 +251,7 @@ final class LockListing {
         boolean exclusive = grants.stream().anyMatch(grant -> grant.isExclusive(type));
         holders.add(
             new LockHolder(
-                owner, permits, exclusive, false, null, 0, List.of(), state, remaining(counted)));
+                owner, permits, exclusive, null, 0, List.of(), state, remaining(counted)));
       }
     }
 
@@ -287,7 +287,6 @@ final class LockListing {
         claim.owner(),
         hold.permits(),
         hold.exclusive(),
-        hold.retained(),
         hold.retained() ? null : hold.heldFor(),
         hold.fencingToken(),
         hold.waitsFor().stream().map(LockId::lockName).toList(),
