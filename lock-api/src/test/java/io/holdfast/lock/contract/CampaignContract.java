@@ -37,11 +37,6 @@ public abstract class CampaignContract extends ContractKit {
     }
   }
 
-  /** Returns whether a leader whose {@code elected} callback throws keeps its term. */
-  protected boolean keepsTermOfFailedLeader() {
-    return false;
-  }
-
   static Lease awaitTerm(Recorder candidate, int term) {
     await().until(() -> candidate.terms.size() >= term);
     return candidate.terms.get(term - 1);
@@ -166,10 +161,9 @@ public abstract class CampaignContract extends ContractKit {
   }
 
   @Test
-  void candidate_throwsWhenElected_campaignsAgainUnlessItKeepsItsTerm() {
+  void candidate_throwsWhenElected_endsItsTermAndCampaignsAgain() {
     Recorder recorder = new Recorder();
-    try (ExpectedErrors errors =
-        ExpectedErrors.with(keepsTermOfFailedLeader() ? "a candidate in an election" : name)) {
+    try (ExpectedErrors errors = ExpectedErrors.with(name)) {
       Candidacy candidacy =
           election(client())
               .campaign(
@@ -178,10 +172,9 @@ public abstract class CampaignContract extends ContractKit {
                     throw new AssertionError("thrown by the candidate");
                   });
 
-      errors.await(keepsTermOfFailedLeader() ? 1 : 2, "A callback of a candidate");
-      assertThat(recorder.terms.get(0).isHeld()).isEqualTo(keepsTermOfFailedLeader());
-      candidacy.resign();
+      errors.await(2, "A callback of a candidate");
       assertThat(recorder.terms.get(0).isHeld()).isFalse();
+      candidacy.resign();
     }
   }
 }

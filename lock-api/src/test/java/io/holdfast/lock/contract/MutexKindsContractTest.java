@@ -69,11 +69,6 @@ public abstract class MutexKindsContractTest implements Deployment {
     return LockType.MUTEX;
   }
 
-  /** Returns whether a leader whose {@code elected} callback throws keeps its term. */
-  protected boolean keepsTermOfFailedLeader() {
-    return false;
-  }
-
   /** The contract of a mutex for another exclusive lock, on the deployment of the outer class. */
   abstract static class ExclusiveLockContract extends LockContractTest {
 
@@ -147,11 +142,6 @@ public abstract class MutexKindsContractTest implements Deployment {
 
   @Nested
   class Campaigns extends CampaignContract {
-    @Override
-    protected boolean keepsTermOfFailedLeader() {
-      return MutexKindsContractTest.this.keepsTermOfFailedLeader();
-    }
-
     @Override
     protected Deployment deployment() {
       return elections();

@@ -9,6 +9,7 @@ import io.holdfast.lock.LockClient;
 import io.holdfast.lock.LossReason;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
@@ -102,15 +103,24 @@ final class RestartableCandidacy implements Candidacy {
     private volatile @Nullable Candidacy candidacy;
     private boolean stopped; // Used by callbacks only.
 
+    /** Waits for the callback, so that its exception reaches the client, which ends the term. */
     @Override
     public void elected(Lease lease) {
-      notifyCandidate(
-          () -> {
-            if (!stopped) {
-              term = lease;
-              candidate.elected(lease);
-            }
-          });
+      CompletableFuture.runAsync(() -> beginTerm(lease), RestartableCandidacy.this::notifyCandidate)
+          .join();
+    }
+
+    private void beginTerm(Lease lease) {
+      if (stopped) {
+        return;
+      }
+      term = lease;
+      try {
+        candidate.elected(lease);
+      } catch (Throwable e) {
+        term = null;
+        throw e;
+      }
     }
 
     @Override

@@ -59,12 +59,6 @@ class ClientBeanContractIT extends KindsContractTest {
     }
   }
 
-  /** The only difference from a plain client: see {@code Candidate.elected}. */
-  @Override
-  protected boolean keepsTermOfFailedLeader() {
-    return true;
-  }
-
   @Test
   void bean_isTheProxyThatFollowsTheLifecycle() {
     assertThat(newClient()).isInstanceOf(SmartLifecycle.class);
