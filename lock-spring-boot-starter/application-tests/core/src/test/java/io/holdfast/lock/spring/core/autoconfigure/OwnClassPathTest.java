@@ -76,7 +76,7 @@ class OwnClassPathTest extends LockFixture {
 
       assertThat(classPath.loaded("org.springframework")).isNotEmpty();
       assertThat(classPath.loaded("io.lettuce")).isEmpty();
-      // Only the conditions and the checks of the settings, and one type that a condition names.
+      // Only the conditions with their classes, the checks of the settings, and a type they name.
       assertThat(classPath.loaded("io.holdfast.lock"))
           .filteredOn(name -> !name.startsWith(Bare.class.getName()))
           .map(name -> name.substring(name.lastIndexOf('.') + 1))
@@ -86,6 +86,7 @@ class OwnClassPathTest extends LockFixture {
               "LockSetupException",
               "LockClientConfiguration",
               "DisabledAnnotationWarning",
+              "EarlyConfiguration",
               "ConditionalOnSwitch",
               "OnSwitchCondition",
               "Switch",
