@@ -57,6 +57,45 @@ class LockOptionsTest {
     assertThat(options.toBuilder().build()).usingRecursiveComparison().isEqualTo(options);
   }
 
+  @Test
+  void withDefaults_inheritsEachOptionThatIsNotSet() {
+    LockOptions all = allSet(1, true);
+
+    assertThat(all).hasNoNullFieldsOrProperties();
+    assertThat(LockOptions.defaults().withDefaults(all)).usingRecursiveComparison().isEqualTo(all);
+  }
+
+  @Test
+  void withDefaults_keepsEachOptionThatIsSet() {
+    LockOptions own = allSet(1, true);
+
+    assertThat(own.withDefaults(allSet(2, false))).usingRecursiveComparison().isEqualTo(own);
+  }
+
+  @Test
+  void withDefaults_ifOnlyRenewalIsSet_inheritsTheLeaseTime() {
+    LockOptions merged = LockOptions.builder().renewed(false).build().withDefaults(allSet(7, true));
+
+    assertThat(merged.leaseTime()).hasSeconds(7);
+    assertThat(merged.isRenewed()).isFalse();
+  }
+
+  private static LockOptions allSet(int number, boolean flag) {
+    Duration time = Duration.ofSeconds(number);
+    return LockOptions.builder()
+        .leaseTime(time)
+        .renewed(flag)
+        .waitTime(time)
+        .retryTime(time)
+        .maxHold(time)
+        .interruptOnLoss(flag)
+        .fair(flag)
+        .localHandover(number, time)
+        .retain(time)
+        .group("group" + number)
+        .build();
+  }
+
   @ParameterizedTest
   @ValueSource(strings = {"PT0S", "PT-1S", "PT0.009S", "PT24H0.001S", "PT999999999H"})
   void leaseTime_outOfRange_throws(Duration duration) {
@@ -81,7 +120,7 @@ class LockOptionsTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"PT0S", "PT8760H0.001S"})
+  @ValueSource(strings = {"PT-1S", "PT0.009S", "PT8760H0.001S"})
   void maxHold_outOfRange_throws(Duration duration) {
     assertRejected(
         b -> b.maxHold(duration),

@@ -71,6 +71,8 @@ public class IntegrationLockAutoConfiguration {
           properties.keyPrefix());
     }
     return new HoldfastLockRegistry(
-        client, "", properties.options().toBuilder().group("integration").build());
+        client,
+        "",
+        properties.explicitOptions(environment).toBuilder().group("integration").build());
   }
 }

@@ -31,9 +31,18 @@ public final class HoldfastLockProvider implements ExtensibleLockProvider {
 
   private static final Logger LOG = LoggerFactory.getLogger(HoldfastLockProvider.class);
 
-  /** A job that is skipped now may not be due again for a day, so a stalled Redis is retried. */
+  /**
+   * A job that is skipped now may not be due again for a day, so a stalled Redis is retried. Only
+   * {@code lockAtMostFor} ends a lock, and it interrupts no task, whatever the client's defaults
+   * are.
+   */
   private static final LockOptions OPTIONS =
-      LockOptions.builder().group("shedlock").retryTime(Duration.ofSeconds(15)).build();
+      LockOptions.builder()
+          .group("shedlock")
+          .retryTime(Duration.ofSeconds(15))
+          .maxHold(Duration.ZERO)
+          .interruptOnLoss(false)
+          .build();
 
   private final LockClient client;
 

@@ -33,7 +33,6 @@ class SharedLeaseTest {
           -1,
           false,
           false,
-          false,
           null,
           false);
 

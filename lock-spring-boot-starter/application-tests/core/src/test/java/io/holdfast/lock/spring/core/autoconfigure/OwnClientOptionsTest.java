@@ -2,123 +2,181 @@ package io.holdfast.lock.spring.core.autoconfigure;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.holdfast.lock.LeaseLostException;
 import io.holdfast.lock.LockClient;
 import io.holdfast.lock.LockOptions;
 import io.holdfast.lock.redis.RedisLocks;
 import io.holdfast.lock.spring.DistributedLock;
+import io.holdfast.lock.spring.autoconfigure.LockAnnotationAutoConfiguration;
+import io.holdfast.lock.spring.autoconfigure.LockAutoConfiguration;
 import io.holdfast.lock.spring.core.LockFixture;
+import io.holdfast.lock.spring.shedlock.HoldfastLockProvider;
 import java.time.Duration;
-import java.util.List;
+import java.time.Instant;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.function.Function;
+import net.javacrumbs.shedlock.core.LockConfiguration;
+import net.javacrumbs.shedlock.core.SimpleLock;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.Arguments;
-import org.junit.jupiter.params.provider.MethodSource;
+import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 
-/** The default options of an application's own client, which annotated methods do not use. */
+/** Annotated methods inherit the default options of an application's own client. */
 @ExtendWith(OutputCaptureExtension.class)
 @Tag("ci")
 class OwnClientOptionsTest extends LockFixture {
 
-  private static final String WARNING =
-      "do not use the defaultOptions of the LockClient bean 'own'";
-  private static final Duration TIME = Duration.ofSeconds(5);
+  private static final Duration TWO_HOURS = Duration.ofHours(2);
 
   static class Orders {
+    private final LockClient client;
+
+    Orders(LockClient client) {
+      this.client = client;
+    }
+
     @DistributedLock("order")
-    public void ship() {}
+    public Duration validity() {
+      return remaining();
+    }
 
-    @DistributedLock(name = "mail", waitTime = "0s")
-    public void remind() {}
+    @DistributedLock(name = "order", leaseTime = "5h")
+    public Duration validityWithOwnLeaseTime() {
+      return remaining();
+    }
+
+    @DistributedLock(name = "order", maxHold = "0")
+    public Duration validityWithoutMaxHold() {
+      return remaining();
+    }
+
+    @DistributedLock("lost")
+    public CompletableFuture<Void> finish(CompletableFuture<Void> work) {
+      return work;
+    }
+
+    private Duration remaining() {
+      return client.admin().localLeases().get(0).validity();
+    }
   }
 
-  static class WithOwnLeaseTime {
-    @DistributedLock(name = "order", leaseTime = "30s")
-    public void ship() {}
-  }
-
+  /** Returns an application without the properties that set options. */
   private static ApplicationContextRunner withOwnClient(LockOptions.Builder defaults) {
-    return bare()
+    return new ApplicationContextRunner()
+        .withConfiguration(
+            AutoConfigurations.of(
+                LockAutoConfiguration.class, LockAnnotationAutoConfiguration.class))
+        .withBean(Orders.class)
         .withBean(
             "own",
             LockClient.class,
             () ->
                 RedisLocks.builder()
                     .uri(redis().uri())
+                    .requestTimeout(Duration.ofSeconds(30))
                     .connectTimeout(Duration.ofMinutes(2))
                     .defaultOptions(defaults.build())
                     .connect());
-  }
-
-  private static void start(ApplicationContextRunner application) {
-    application.run(context -> assertThat(context).hasNotFailed());
   }
 
   private static LockOptions.Builder options() {
     return LockOptions.builder();
   }
 
-  static List<Arguments> changedOptions() {
-    String inCode = "works only in code";
-    return List.of(
-        Arguments.of("leaseTime", options().leaseTime(TIME), "set holdfast.lock.lease-time"),
-        Arguments.of("waitTime", options().waitTime(TIME), "set holdfast.lock.wait-time"),
-        Arguments.of("maxHold", options().maxHold(TIME), "set holdfast.lock.max-hold"),
-        Arguments.of("retain", options().retain(TIME), "set holdfast.lock.retain"),
-        Arguments.of("interruptOnLoss", options().interruptOnLoss(true), "in the annotation"),
-        Arguments.of("fixedLease", options().renewed(false), inCode),
-        Arguments.of("fair", options().fair(false), inCode),
-        Arguments.of("localHandover", options().localHandover(2, TIME), inCode),
-        Arguments.of("retryTime", options().retryTime(TIME), inCode));
-  }
-
-  @ParameterizedTest(name = "{0}")
-  @MethodSource("changedOptions")
-  void changedOption_thatAMethodLacks_isNamedWithItsFix(
-      String name, LockOptions.Builder defaults, String advice, CapturedOutput output) {
-    start(withOwnClient(defaults).withBean(Orders.class));
-
-    assertThat(output).containsOnlyOnce(WARNING).contains("options: " + name + ", as on ", advice);
+  private static void assertValidity(
+      ApplicationContextRunner application, Function<Orders, Duration> call, Duration expected) {
+    application.run(
+        context ->
+            assertThat(call.apply(context.getBean(Orders.class)))
+                .isCloseTo(expected, Duration.ofMinutes(10)));
   }
 
   @Test
-  void changedOption_thatThePropertyRepeats_isNotNamed(CapturedOutput output) {
-    start(
-        withOwnClient(options().leaseTime(TIME))
-            .withBean(Orders.class)
-            .withPropertyValues("holdfast.lock.lease-time=5s"));
-
-    assertThat(output).doesNotContain(WARNING);
+  void leaseTime_ofTheClient_isInherited() {
+    assertValidity(withOwnClient(options().leaseTime(TWO_HOURS)), Orders::validity, TWO_HOURS);
   }
 
   @Test
-  void changedOption_thatEachAnnotationSets_isNotNamed(CapturedOutput output) {
-    start(withOwnClient(options().leaseTime(TIME)).withBean(WithOwnLeaseTime.class));
-
-    assertThat(output).doesNotContain(WARNING);
+  void leaseTime_ofTheProperty_overridesTheClient() {
+    assertValidity(
+        withOwnClient(options().leaseTime(TWO_HOURS))
+            .withPropertyValues("holdfast.lock.lease-time=3h"),
+        Orders::validity,
+        Duration.ofHours(3));
   }
 
   @Test
-  void changedOption_withoutAnnotatedMethods_isNotNamed(CapturedOutput output) {
-    start(withOwnClient(options().leaseTime(TIME).fair(false)));
-
-    assertThat(output).doesNotContain(WARNING);
+  void leaseTime_ofTheAnnotation_overridesTheClient() {
+    assertValidity(
+        withOwnClient(options().leaseTime(TWO_HOURS)),
+        Orders::validityWithOwnLeaseTime,
+        Duration.ofHours(5));
   }
 
   @Test
-  void unchangedOptions_besideOtherProperties_areNotNamed(CapturedOutput output) {
-    start(withOwnClient(options()).withBean(Orders.class));
+  void maxHold_ofTheClient_isInherited() {
+    assertValidity(
+        withOwnClient(options().maxHold(TWO_HOURS)), Orders::validityWithOwnLeaseTime, TWO_HOURS);
+  }
 
-    assertThat(output).doesNotContain(WARNING);
+  @Test
+  void maxHold_ofZero_liftsTheLimitOfTheClient() {
+    assertValidity(
+        withOwnClient(options().leaseTime(TWO_HOURS).maxHold(Duration.ofHours(1))),
+        Orders::validityWithoutMaxHold,
+        TWO_HOURS);
+  }
+
+  @Test
+  void interruptOnLoss_ofTheClient_failsAStageAndInterruptsNoThread() {
+    withOwnClient(options().interruptOnLoss(true))
+        .run(
+            context -> {
+              CompletableFuture<Void> work = new CompletableFuture<>();
+              CompletableFuture<Void> result = context.getBean(Orders.class).finish(work);
+
+              rival().admin().forceRelease("lost");
+
+              assertThat(result)
+                  .failsWithin(Duration.ofMinutes(1))
+                  .withThrowableOfType(ExecutionException.class)
+                  .withCauseInstanceOf(LeaseLostException.class);
+              assertThat(Thread.interrupted()).isFalse();
+              work.complete(null);
+            });
+  }
+
+  @Test
+  void maxHold_ofTheClient_doesNotShortenTheLockOfShedLock() {
+    Duration lockAtMostFor = Duration.ofHours(3);
+    LockConfiguration task =
+        new LockConfiguration(Instant.now(), "task", lockAtMostFor, Duration.ZERO);
+
+    withOwnClient(options().maxHold(TWO_HOURS))
+        .run(
+            context -> {
+              SimpleLock lock =
+                  new HoldfastLockProvider(context.getBean(LockClient.class))
+                      .lock(task)
+                      .orElseThrow();
+              Duration validity =
+                  context.getBean(LockClient.class).admin().localLeases().get(0).validity();
+              lock.unlock();
+
+              assertThat(validity).isCloseTo(lockAtMostFor, Duration.ofMinutes(10));
+            });
   }
 
   @Test
   void maxWaiters_besideAnOwnClient_isNamedAsUnused(CapturedOutput output) {
-    start(withOwnClient(options()).withPropertyValues("holdfast.lock.max-waiters=50"));
+    withOwnClient(options())
+        .withPropertyValues("holdfast.lock.max-waiters=50")
+        .run(context -> assertThat(context).hasNotFailed());
 
     assertThat(output)
         .contains("does not use holdfast.lock.max-waiters", "Call maxWaiters on the builder");
