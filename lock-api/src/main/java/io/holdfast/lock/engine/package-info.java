@@ -1,11 +1,11 @@
 /**
- * The lock client for any {@link io.holdfast.lock.spi.LockBackend}. To use your own backend, start
- * with {@link io.holdfast.lock.engine.DefaultLockClient} and {@link
+ * The lock client for any {@link io.holdfast.lock.spi.LockBackend}. The builders start it with
+ * {@link io.holdfast.lock.engine.DefaultLockClient} and {@link
  * io.holdfast.lock.engine.SystemRuntime}. The engine does not depend on Redis, sockets or wall
  * clocks.
  *
- * <p>The subpackages are not part of the API, although their types are public. Each subpackage uses
- * only the subpackages that are listed later:
+ * <p>This package and its subpackages are not part of the API, although their types are public.
+ * Each subpackage uses only the subpackages that are listed later:
  *
  * <ol>
  *   <li>{@code moving} is a backend over two others, for an application that moves its locks. The

@@ -1,7 +1,6 @@
 /**
- * The interfaces that a lock backend implements or uses. Implement {@link
- * io.holdfast.lock.spi.LockBackend} to support another storage system. Waiting, retries and lease
- * state belong to the engine.
+ * The interfaces that a lock backend implements or uses. Internal: they can change in any release.
+ * Waiting, retries and lease state belong to the engine.
  */
 @NullMarked
 package io.holdfast.lock.spi;

@@ -5,6 +5,7 @@ import static com.tngtech.archunit.base.DescribedPredicate.describe;
 import static com.tngtech.archunit.base.DescribedPredicate.not;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
@@ -131,6 +132,15 @@ public final class ArchitectureRules {
           .dependOnClassesThat()
           .belongToAnyOf(Engine.class)
           .because("it has the state of a whole client, which only the engine may change");
+
+  /** No public signature of the API names an internal type. */
+  @ArchTest
+  public static final ArchRule NO_INTERNAL_TYPE_IN_API =
+      classes()
+          .that(not(NoInternalTypes.INTERNAL))
+          .and(not(isTest()))
+          .should(new NoInternalTypes())
+          .because("programs would depend on a type that can change in any release");
 
   /** Only tests depend on the test server. */
   @ArchTest

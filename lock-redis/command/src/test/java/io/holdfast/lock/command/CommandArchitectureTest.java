@@ -14,4 +14,5 @@ import io.holdfast.lock.architecture.ArchitectureRules;
 class CommandArchitectureTest {
 
   @ArchTest static final ArchRule NO_ENGINE = ArchitectureRules.NO_ENGINE;
+  @ArchTest static final ArchRule NO_INTERNAL_TYPE = ArchitectureRules.NO_INTERNAL_TYPE_IN_API;
 }

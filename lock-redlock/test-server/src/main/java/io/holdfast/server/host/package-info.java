@@ -1,6 +1,6 @@
 /**
  * Interfaces to the environment of a server: clocks, timers, random numbers, files and connections.
- * The packages {@code tcp} and {@code simulation} implement them.
+ * The packages {@code tcp} and {@code simulation} implement them. Internal.
  */
 @NullMarked
 package io.holdfast.server.host;

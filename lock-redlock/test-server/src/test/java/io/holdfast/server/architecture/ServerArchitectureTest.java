@@ -2,7 +2,12 @@ package io.holdfast.server.architecture;
 
 import static com.tngtech.archunit.base.DescribedPredicate.describe;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.assignableTo;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideOutsideOfPackages;
+import static com.tngtech.archunit.core.domain.JavaModifier.PROTECTED;
+import static com.tngtech.archunit.core.domain.JavaModifier.PUBLIC;
+import static com.tngtech.archunit.lang.SimpleConditionEvent.violated;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
@@ -16,17 +21,22 @@ import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTag;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.junit.ArchTests;
+import com.tngtech.archunit.lang.ArchCondition;
 import com.tngtech.archunit.lang.ArchRule;
+import com.tngtech.archunit.lang.ConditionEvents;
 import java.net.DatagramSocket;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.time.Clock;
+import java.util.Collections;
 import java.util.Random;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.Timer;
 import java.util.UUID;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
+import java.util.stream.Stream;
 
 /** The layers of the server, and its dependencies on the outside. */
 @ArchTag("lint")
@@ -43,6 +53,17 @@ class ServerArchitectureTest {
 
   /** Included here, because importing all classes takes longer than checking them. */
   @ArchTest static final ArchTests ENGINE = ArchTests.in(EngineRules.class);
+
+  /** The types of {@code simulation} are arguments of the API, but implement {@code host}. */
+  @ArchTest
+  static final ArchRule API_NAMES_NO_INTERNAL_TYPE =
+      classes()
+          .that()
+          .resideInAnyPackage(EMBEDDED, FAULTS, JUNIT)
+          .and()
+          .arePublic()
+          .should(nameOnlyTypesOf(EMBEDDED, FAULTS, JUNIT, SIMULATION))
+          .because("programs would depend on a type that can change in any release");
 
   @ArchTest
   static final ArchRule CLASSES_BELONG_TO_A_KNOWN_MODULE =
@@ -171,5 +192,27 @@ class ServerArchitectureTest {
               ? name.equals("nanoTime") || name.equals("currentTimeMillis")
               : owner.getPackageName().equals("java.time") && name.equals("now");
         });
+  }
+
+  private static ArchCondition<JavaClass> nameOnlyTypesOf(String... packages) {
+    return new ArchCondition<>("name no internal type in a public signature") {
+      @Override
+      public void check(JavaClass type, ConditionEvents events) {
+        Stream<JavaClass> inMembers =
+            type.getAllMembers().stream()
+                .filter(
+                    member ->
+                        !Collections.disjoint(member.getModifiers(), Set.of(PUBLIC, PROTECTED)))
+                .flatMap(member -> member.getAllInvolvedRawTypes().stream());
+        Stream.concat(
+                inMembers,
+                type.getAllClassesSelfIsAssignableTo().stream()
+                    .filter(parent -> parent.getModifiers().contains(PUBLIC)))
+            .filter(
+                resideInAPackage(ModuleLayers.SERVER + "..").and(resideOutsideOfPackages(packages)))
+            .forEach(
+                named -> events.add(violated(type, type.getName() + " names " + named.getName())));
+      }
+    };
   }
 }

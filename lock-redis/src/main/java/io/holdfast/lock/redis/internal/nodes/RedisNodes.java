@@ -1,5 +1,6 @@
-package io.holdfast.lock.redis;
+package io.holdfast.lock.redis.internal.nodes;
 
+import io.holdfast.lock.redis.RedisNode;
 import io.holdfast.lock.redis.internal.startup.IndependentServers;
 import io.holdfast.lock.redis.internal.startup.LettuceCheck;
 import io.holdfast.lock.redis.internal.startup.ModuleCheck;

@@ -1,8 +1,10 @@
-package io.holdfast.lock.redis;
+package io.holdfast.lock.redis.internal.nodes;
 
 import io.holdfast.lock.LockContention;
 import io.holdfast.lock.LockList;
 import io.holdfast.lock.LockQuery;
+import io.holdfast.lock.redis.RedisIdentity;
+import io.holdfast.lock.redis.RedisNode;
 import io.holdfast.lock.redis.internal.admin.ClientQueries;
 import io.holdfast.lock.redis.internal.script.RedisKeys;
 import io.holdfast.lock.redis.internal.script.RedisNodeAdapter;
@@ -19,7 +21,7 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * Lets the clients of a server query each other's locks, as the clients of {@link RedisLocks} do.
+ * Lets the clients of a server query each other's locks, as the clients of {@code RedisLocks} do.
  * This class is for backends that run their own protocol on {@link RedisNode}s.
  *
  * <p>Thread-safe. No method blocks.
