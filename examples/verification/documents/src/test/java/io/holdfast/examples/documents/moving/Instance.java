@@ -1,61 +1,33 @@
 package io.holdfast.examples.documents.moving;
 
 import static java.util.concurrent.TimeUnit.MINUTES;
-import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.holdfast.lock.LockClient;
-import io.holdfast.lock.redis.RedisLocks;
-import io.holdfast.lock.redlock.RedLocks;
-import io.holdfast.lock.spring.DistributedJob;
-import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
 import org.awaitility.core.ConditionTimeoutException;
 import org.awaitility.core.TerminalFailureException;
 
 /** A process that runs the {@link ShopFixture}. */
 record Instance(Process process, Path output) {
 
-  /** A folder with the jars of an earlier release, which the old instances then run. */
-  private static final String RELEASE = System.getProperty("moving.release", "");
-
-  private static final String CLASS_PATH =
-      System.getProperty("surefire.test.class.path", System.getProperty("java.class.path"));
-
-  private static final List<String> JARS =
-      List.of("lock-api", "lock-redis", "lock-redlock", "lock-spring-boot-starter");
-
   private static final List<String> WORK =
       List.of("counted", "held mutex", "held read", "held write", "held permit");
 
-  static Instance start(Path output, List<String> properties, boolean isOld) throws IOException {
+  static Instance start(Path output, List<String> properties, Version version) throws IOException {
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     command.addAll(List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-cp"));
-    command.add(isOld && !RELEASE.isEmpty() ? withRelease() : CLASS_PATH);
+    command.add(version.classPath());
     command.add(ShopFixture.class.getName());
     properties.forEach(property -> command.add("--" + property));
     ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
     return new Instance(builder.redirectOutput(output.toFile()).start(), output);
-  }
-
-  private static String withRelease() {
-    List<String> entries = new ArrayList<>(List.of(CLASS_PATH.split(File.pathSeparator)));
-    Stream.of(LockClient.class, RedisLocks.class, RedLocks.class, DistributedJob.class)
-        .map(type -> URI.create(type.getProtectionDomain().getCodeSource().getLocation() + ""))
-        .forEach(own -> entries.removeIf(entry -> Path.of(entry).equals(Path.of(own))));
-    List<Path> jars = JARS.stream().map(name -> Path.of(RELEASE, name + ".jar")).toList();
-    assertThat(jars).allMatch(Files::exists);
-    entries.addAll(0, jars.stream().map(Path::toString).toList());
-    return String.join(File.pathSeparator, entries);
   }
 
   String log() {

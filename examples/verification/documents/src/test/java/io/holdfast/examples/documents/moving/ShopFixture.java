@@ -27,7 +27,7 @@ import org.springframework.transaction.annotation.Transactional;
 
 /**
  * An application that uses every kind of lock all the time, and prints each {@link Hold} and each
- * run of a job. It uses only what earlier releases have too.
+ * run of a job. It uses only what the previous release has too.
  */
 @EnableAutoConfiguration
 @EnableScheduling
@@ -45,6 +45,7 @@ class ShopFixture {
     application.setKeepAlive(true);
     ApplicationContext context = application.run(arguments);
     LockClient locks = context.getBean(LockClient.class);
+    print("uses " + LockClient.class.getProtectionDomain().getCodeSource().getLocation());
     repeat(context.getBean(Counter.class)::increment);
     repeat(() -> locks.lock("order").callWithLease(lease -> work("mutex", lease)));
     repeat(

@@ -1,0 +1,90 @@
+package io.holdfast.examples.documents.moving;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.holdfast.lock.LockClient;
+import io.holdfast.lock.redis.RedisLocks;
+import io.holdfast.lock.redlock.RedLocks;
+import io.holdfast.lock.spring.DistributedJob;
+import java.io.File;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import org.springframework.util.FileSystemUtils;
+
+/** The version of Holdfast that an instance runs. */
+enum Version {
+  /** The jars of {@link #COMMIT}, which are built once from the repository's history. */
+  PREVIOUS,
+  CURRENT;
+
+  /** The previous release. */
+  static final String COMMIT = "84feb7ab2193c8c60c982c90983b6ef7bd615eb0";
+
+  private static final Path JARS = Path.of("target", "release-" + COMMIT).toAbsolutePath();
+
+  private static final List<String> MODULES =
+      List.of("lock-api", "lock-redis", "lock-redlock", "lock-spring-boot-starter");
+
+  private static final String CLASS_PATH =
+      System.getProperty("surefire.test.class.path", System.getProperty("java.class.path"));
+
+  /** Returns the class path of the tests, with this version of Holdfast. */
+  String classPath() throws IOException {
+    if (this == CURRENT) {
+      return CLASS_PATH;
+    }
+    List<String> entries = new ArrayList<>(List.of(CLASS_PATH.split(File.pathSeparator)));
+    Stream.of(LockClient.class, RedisLocks.class, RedLocks.class, DistributedJob.class)
+        .map(type -> URI.create(type.getProtectionDomain().getCodeSource().getLocation() + ""))
+        .forEach(own -> entries.removeIf(entry -> Path.of(entry).equals(Path.of(own))));
+    buildIfMissing();
+    entries.addAll(0, MODULES.stream().map(module -> jarOf(module).toString()).toList());
+    return String.join(File.pathSeparator, entries);
+  }
+
+  private static Path jarOf(String module) {
+    return JARS.resolve(module + ".jar");
+  }
+
+  private static synchronized void buildIfMissing() throws IOException {
+    if (MODULES.stream().map(Version::jarOf).allMatch(Files::exists)) {
+      return;
+    }
+    Path sources = Files.createTempDirectory("holdfast-release");
+    try {
+      Path root = Path.of(run(Path.of("."), "git rev-parse --show-toplevel").strip());
+      run(root, "git archive -o %s %s".formatted(sources.resolve("sources.tar"), COMMIT));
+      run(sources, "tar -xf sources.tar");
+      run(
+          sources,
+          "./mvnw -q -B package -Drevision=previous -Dmaven.test.skip -Denforcer.skip -Dexec.skip"
+              + " -am -pl "
+              + String.join(",", MODULES));
+      Files.createDirectories(JARS);
+      for (String module : MODULES) {
+        Path built = sources.resolve("%1$s/target/%1$s-previous.jar".formatted(module));
+        Files.move(built, jarOf(module), StandardCopyOption.REPLACE_EXISTING);
+      }
+    } finally {
+      FileSystemUtils.deleteRecursively(sources);
+    }
+  }
+
+  private static String run(Path folder, String command) throws IOException {
+    ProcessBuilder builder = new ProcessBuilder(command.split(" ")).directory(folder.toFile());
+    builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
+    Process process = builder.redirectErrorStream(true).start();
+    String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    assertThat(process.onExit().join().exitValue())
+        .as("%s%n%s%nA shallow clone needs: git fetch --unshallow", command, output)
+        .isZero();
+    return output;
+  }
+}
