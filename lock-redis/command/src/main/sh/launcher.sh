@@ -15,7 +15,8 @@ if [ $n -gt 0 ]; then
   # These options are meant for another JVM, such as that of the service in this container.
   unset JAVA_TOOL_OPTIONS JDK_JAVA_OPTIONS _JAVA_OPTIONS
   # Without a locale, as under cron, a JVM can neither read nor pass on anything but ASCII.
-  case $(locale charmap 2>/dev/null) in '' | ANSI* | *ASCII) export LC_ALL=C.UTF-8 ;; esac
+  # The program of `run` gets the saved environment, and so keeps its own locale.
+  export LC_ALL=C.UTF-8
 fi
 
 # Mark all descendants with a unique limit for file locks. Linux does not enforce that limit, and a

@@ -1,6 +1,6 @@
 package io.holdfast.lock.command;
 
-import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
@@ -36,8 +36,8 @@ final class Launcher {
     for (int part = 1; System.getenv(ENVIRONMENT_PART + part) != null; part++) {
       saved.append(System.getenv(ENVIRONMENT_PART + part));
     }
-    Charset ofLocale = Charset.forName(System.getProperty("sun.jnu.encoding", "UTF-8"));
-    String variables = new String(Base64.getDecoder().decode(saved.toString()), ofLocale);
+    String variables =
+        new String(Base64.getDecoder().decode(saved.toString()), StandardCharsets.UTF_8);
     Map<String, String> environment = new HashMap<>();
     for (String variable : variables.split("\0", -1)) {
       int equals = variable.indexOf('=');
