@@ -1,5 +1,7 @@
 package io.holdfast.lock.command;
 
+import com.google.gson.Gson;
+import com.google.gson.GsonBuilder;
 import io.holdfast.lock.ForcedRelease;
 import io.holdfast.lock.LockHolder;
 import io.holdfast.lock.LockList;
@@ -15,6 +17,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Describes locks for programs: one JSON object in one line. */
 final class JsonView {
+
+  private static final Gson GSON =
+      new GsonBuilder().serializeNulls().disableHtmlEscaping().create();
 
   private JsonView() {}
 
@@ -38,7 +43,7 @@ final class JsonView {
     json.put("scanFailure", locks.scanFailure());
     json.put("complete", locks.isComplete());
     json.put("onlyClient", locks.isOnlyClient());
-    return Json.write(json) + "\n";
+    return GSON.toJson(json) + "\n";
   }
 
   static String of(String lockName, Map<LockType, LockReport> reports) {
@@ -54,7 +59,7 @@ final class JsonView {
           entry.put("highestFencingToken", report.highestFencingToken());
           entries.add(entry);
         });
-    return Json.write(Map.of("locks", entries)) + "\n";
+    return GSON.toJson(Map.of("locks", entries)) + "\n";
   }
 
   static String of(LockType type, ForcedRelease released) {
@@ -63,7 +68,7 @@ final class JsonView {
     json.put("owner", released.owner());
     json.put("handedOver", released.handedOver());
     json.put("fencingToken", released.fencingToken());
-    return Json.write(json) + "\n";
+    return GSON.toJson(json) + "\n";
   }
 
   private static Map<String, Object> lock(LockType type, String lockName) {

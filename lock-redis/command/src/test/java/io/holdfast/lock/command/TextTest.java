@@ -2,8 +2,9 @@ package io.holdfast.lock.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.holdfast.lock.LockReport;
+import io.holdfast.lock.LockType;
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -46,7 +47,10 @@ class TextTest {
 
   @Test
   void json_escapesStrings() {
-    assertThat(Json.write(Map.of("a\"\n", Arrays.asList(1L, null, true, "\\👍"))))
-        .isEqualTo("{\"a\\\"\\u000a\":[1,null,true,\"\\\\\\ud83d\\udc4d\"]}");
+    LockReport free = LockReport.free("a\"\n<👍", 0, List.of());
+
+    assertThat(JsonView.of(free.lockName(), Map.of(LockType.MUTEX, free)))
+        .contains("\"name\":\"a\\\"\\n<👍\"")
+        .hasLineCount(1);
   }
 }
