@@ -1,19 +1,25 @@
 package io.holdfast.examples.launch;
 
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import picocli.CommandLine;
+import picocli.CommandLine.MissingParameterException;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.ParseResult;
+import picocli.CommandLine.UnmatchedArgumentException;
 
 /**
- * Parses the options of a command line. Accepts {@code --name value} and {@code --name=value}.
- * Error messages do not contain URIs, because they may include a password. Not thread-safe.
+ * Passes the options that picocli has parsed to their handlers. Error messages do not contain URIs,
+ * because they may include a password. Not thread-safe.
  */
 public final class Options {
 
-  private final Map<String, Consumer<String>> valued = new LinkedHashMap<>();
-  private final Map<String, Runnable> flags = new LinkedHashMap<>();
+  private final CommandSpec command =
+      CommandSpec.create().addOption(OptionSpec.builder("-h", "--help").usageHelp(true).build());
+  private final Map<OptionSpec, Consumer<String>> handlers = new LinkedHashMap<>();
 
   /**
    * Defines an option with a value, which can be repeated.
@@ -22,8 +28,7 @@ public final class Options {
    * @param handler receives the value; throws an {@link IllegalArgumentException} if it is invalid
    */
   public Options value(String name, Consumer<String> handler) {
-    valued.put(name, handler);
-    return this;
+    return add(OptionSpec.builder(name).type(String.class), handler);
   }
 
   /**
@@ -33,45 +38,48 @@ public final class Options {
    * @param handler runs if the option is present
    */
   public Options flag(String name, Runnable handler) {
-    flags.put(name, handler);
+    return add(OptionSpec.builder(name).arity("0").type(boolean.class), value -> handler.run());
+  }
+
+  private Options add(OptionSpec.Builder builder, Consumer<String> handler) {
+    OptionSpec option = builder.build();
+    command.addOption(option);
+    handlers.put(option, handler);
     return this;
   }
 
   /**
-   * Parses a command line, until the first help option.
+   * Parses a command line. Calls no handler if help was requested.
    *
    * @return whether help was requested
    * @throws IllegalArgumentException if an argument is invalid, with a message for the user
    */
   public boolean read(String... args) {
-    List<String> arguments = new ArrayList<>();
-    for (String arg : args) {
-      arguments.addAll(arg.startsWith("--") ? List.of(arg.split("=", 2)) : List.of(arg));
+    CommandLine parser =
+        new CommandLine(command).setOverwrittenOptionsAllowed(true).setExpandAtFiles(false);
+    ParseResult parsed;
+    try {
+      parsed = parser.parseArgs(args);
+    } catch (UnmatchedArgumentException e) {
+      throw new IllegalArgumentException(unknown(e.getUnmatched().get(0)));
+    } catch (MissingParameterException e) { // Its message may quote the next argument.
+      OptionSpec option = (OptionSpec) e.getMissing().get(0);
+      throw new IllegalArgumentException(option.longestName() + " needs a value");
+    } catch (ParameterException e) {
+      throw new IllegalArgumentException("an option has a value, but takes none");
     }
-    for (int i = 0; i < arguments.size(); i++) {
-      String argument = arguments.get(i);
-      Consumer<String> handler = valued.get(argument);
-      Runnable flag = flags.get(argument);
-      if (argument.equals("--help") || argument.equals("-h")) {
-        return true;
-      } else if (handler != null) {
-        i++;
-        if (i == arguments.size()) {
-          throw new IllegalArgumentException(argument + " needs a value");
-        }
-        handler.accept(arguments.get(i));
-      } else if (flag != null) {
-        flag.run();
-      } else {
-        throw new IllegalArgumentException(unknown(argument));
-      }
+    if (parsed.isUsageHelpRequested()) {
+      return true;
+    }
+    for (OptionSpec option : parsed.matchedOptionsSet()) {
+      option.typedValues().forEach(value -> handlers.get(option).accept(value.toString()));
     }
     return false;
   }
 
   private String unknown(String argument) {
     boolean address = argument.contains("://") || argument.contains("@");
-    return address && valued.containsKey("--redis")
+    return address && command.findOption("--redis") != null
         ? "write the address after --redis"
         : "unknown argument '%s'".formatted(address ? "***" : argument);
   }
