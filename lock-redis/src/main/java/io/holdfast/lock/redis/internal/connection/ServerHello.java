@@ -28,7 +28,10 @@ public record ServerHello(boolean isReplica, String mode, boolean pushes) {
         !after("proto", reply).equals("2"));
   }
 
-  /** Parses the sections server and replication of INFO, for servers before Redis 6. */
+  /**
+   * Parses the sections server and replication of INFO, for a server that refuses a plain HELLO,
+   * such as Redis 6.0.
+   */
   static ServerHello parseInfo(String info) {
     List<String> lines = info.lines().toList();
     String mode =
