@@ -157,7 +157,6 @@ class SettingsTest {
         Stream.of(LockOptions.Builder.class, RedisLocks.Builder.class, RedLocks.Builder.class)
             .flatMap(builder -> Arrays.stream(builder.getDeclaredMethods()))
             .filter(method -> Modifier.isPublic(method.getModifiers()) && !method.isSynthetic())
-            .filter(method -> !method.isAnnotationPresent(Deprecated.class))
             .map(Method::getName)
             .filter(name -> !name.equals("build"))
             .distinct()

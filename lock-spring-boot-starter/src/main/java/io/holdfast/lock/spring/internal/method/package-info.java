@@ -18,8 +18,7 @@
  *       acts on it. Its comment says which class does what.
  *   <li>A default for the whole application is a component of {@code LockProperties}, which reaches
  *       the parser through {@code LockSettings} and {@code ApplicationLockSettings}.
- *   <li>The module's {@code signatures.txt} lists it, and {@code docs/reference/spring.md}
- *       describes it.
+ *   <li>{@code docs/reference/spring.md} describes it.
  * </ol>
  */
 @NullMarked

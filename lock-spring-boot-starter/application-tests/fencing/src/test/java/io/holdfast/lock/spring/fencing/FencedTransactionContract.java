@@ -342,7 +342,7 @@ abstract class FencedTransactionContract {
         });
   }
 
-  /** A client of an earlier version locks the row for its whole transaction. */
+  /** A program that calls the guard itself locks the row for its whole transaction. */
   @Test
   @Tag("ci")
   void claim_ofARowThatStaysLocked_endsWithTheTimeoutAndItsCause() throws SQLException {
