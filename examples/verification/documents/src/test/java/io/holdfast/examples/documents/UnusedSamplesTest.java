@@ -31,6 +31,8 @@ class UnusedSamplesTest {
                 .filter(type -> !type.isAnnotation())
                 .filter(type -> REFUSED.stream().noneMatch(type::isEquivalentTo))
                 .flatMap(type -> type.getMethods().stream())
+                .filter(
+                    method -> !(method.getOwner().isEnum() && method.getName().equals("values")))
                 .filter(method -> !isUsed(method))
                 .map(JavaMethod::getFullName);
 
