@@ -17,7 +17,10 @@ public enum LeaseState {
    * state is final.
    */
   LOST(false),
-  /** The lease was released by the holder, or by closing the client. This state is final. */
+  /**
+   * The lease was released by the holder, or because the holder's thread closed the client. This
+   * state is final.
+   */
   RELEASED(false);
 
   private final boolean live;

@@ -147,17 +147,16 @@ public abstract class CampaignContract extends ContractKit {
   }
 
   @Test
-  void close_ofTheLeadersClient_electsTheNextCandidate() {
+  void close_ofTheLeadersClient_leavesTheTermToExpire() {
     Recorder first = new Recorder();
-    Recorder second = new Recorder();
     LockClient client = clientToClose();
     election(client).campaign(first);
-    awaitTerm(first, 1);
-    election(client()).campaign(second);
+    Lease term = awaitTerm(first, 1);
 
     client.close();
 
-    assertThat(awaitTerm(second, 1).isHeld()).isTrue();
+    assertThat(term.isHeld()).isFalse();
+    assertThat(election(client()).leader()).isPresent();
   }
 
   @Test

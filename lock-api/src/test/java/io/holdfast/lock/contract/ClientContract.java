@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 public abstract class ClientContract extends ContractKit {
 
   @Test
-  void close_releasesAllLeases() throws Exception {
+  void close_releasesTheLeasesOfItsThread() throws Exception {
     LockClient client = clientToClose();
     Lease lease = lock(client, name).acquire();
 
@@ -23,6 +23,17 @@ public abstract class ClientContract extends ContractKit {
 
     assertThat(lease.state()).isEqualTo(LeaseState.RELEASED);
     assertLockIsFree();
+  }
+
+  @Test
+  void close_leavesALockThatMayBeInUseToExpire() throws Exception {
+    LockClient client = clientToClose();
+    Lease lease = lock(client, name).acquireAsync().toCompletableFuture().get(20, SECONDS);
+
+    client.close();
+
+    assertThat(lease.state()).isEqualTo(LeaseState.LOST);
+    assertThat(lockOfAnotherClient().tryAcquire()).isEmpty();
   }
 
   @Test

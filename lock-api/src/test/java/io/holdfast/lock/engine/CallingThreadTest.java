@@ -76,7 +76,7 @@ class CallingThreadTest {
 
   @Test
   void close_onAnIoThread_releasesInTheBackground() throws Exception {
-    acquireAsync();
+    EngineFixture.acquiredBy(Thread.currentThread(), acquireAsync());
     backend.ioThread = Thread.currentThread();
 
     client.close();
@@ -87,11 +87,12 @@ class CallingThreadTest {
 
   @Test
   void close_byAThreadThatIsInterruptedMeanwhile_waitsForTheRelease() throws Exception {
-    acquireAsync();
+    Lease lease = acquireAsync();
     CompletableFuture<Boolean> interrupted = new CompletableFuture<>();
     Thread closing =
         new Thread(
             () -> {
+              EngineFixture.acquiredBy(Thread.currentThread(), lease);
               client.close();
               interrupted.complete(Thread.interrupted() && backend.lastRelease().reply().isDone());
             });

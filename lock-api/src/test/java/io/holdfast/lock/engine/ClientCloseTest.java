@@ -28,7 +28,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** Closing a client releases every lock that it can. */
+/** Closing a client releases every lock that is not in use. */
 class ClientCloseTest {
 
   private final VirtualRuntime runtime = new VirtualRuntime();
@@ -43,7 +43,7 @@ class ClientCloseTest {
   private Lease acquire(String name) {
     CompletableFuture<Lease> lease = client.lock(name).acquireAsync().toCompletableFuture();
     backend.lastRequest().reply().complete(new Granted(1, runtime.nanoTime()));
-    return lease.join();
+    return EngineFixture.acquiredBy(Thread.currentThread(), lease.join());
   }
 
   @Test

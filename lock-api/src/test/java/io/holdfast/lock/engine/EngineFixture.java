@@ -2,6 +2,7 @@ package io.holdfast.lock.engine;
 
 import io.holdfast.lock.Lease;
 import io.holdfast.lock.LockOptions;
+import io.holdfast.lock.engine.lease.LeaseHandle;
 import io.holdfast.lock.testkit.MemoryBackend;
 import io.holdfast.lock.testkit.VirtualRuntime;
 import java.time.Duration;
@@ -33,6 +34,12 @@ public final class EngineFixture {
 
   public CompletableFuture<Lease> acquireAsync(LockOptions options) {
     return client.lock(NAME, options).acquireAsync().toCompletableFuture();
+  }
+
+  /** Makes an asynchronous lease count as acquired by that thread. */
+  public static Lease acquiredBy(Thread thread, Lease lease) {
+    ((LeaseHandle) lease).managedLease().interruptOnLoss(thread);
+    return lease;
   }
 
   public Lease acquireByOther() {

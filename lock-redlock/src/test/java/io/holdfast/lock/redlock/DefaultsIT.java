@@ -11,6 +11,7 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import io.holdfast.lock.Lease;
 import io.holdfast.lock.LockClient;
+import io.holdfast.lock.engine.EngineFixture;
 import io.holdfast.lock.redis.RedisLocks;
 import io.holdfast.lock.testkit.Logback;
 import io.holdfast.server.embedded.FaultyRedis;
@@ -220,6 +221,7 @@ class DefaultsIT {
             .toList();
     assertThat(calls.stream().map(CompletableFuture::join).filter(Lease::isHeld).count())
         .isEqualTo(calls.size());
+    calls.forEach(call -> EngineFixture.acquiredBy(Thread.currentThread(), call.join()));
     locks.close();
 
     for (RealRedis server : servers) {

@@ -107,7 +107,12 @@ class CloseWithManyLeasesTest {
     LockOptions options = LockOptions.builder().leaseTime(LEASE_TIME).build();
     for (int i = 0; i < count; i++) {
       LeaseKey key = new LeaseKey("job:" + i, "token", LEASE_TIME, Duration.ZERO);
-      leases.add(locks.lease(key, options, null, new AcquireReply.Granted(1, runtime.nanoTime())));
+      leases.add(
+          locks.lease(
+              key,
+              options,
+              Thread.currentThread(),
+              new AcquireReply.Granted(1, runtime.nanoTime())));
     }
   }
 
@@ -122,7 +127,7 @@ class CloseWithManyLeasesTest {
     hold(100_000);
     server.timeOfAScript = Duration.ofNanos(1_000L * microsOfAScript);
 
-    locks.beginClose();
+    locks.close(Thread.currentThread());
     runtime.advance(server.timeOfAScript.multipliedBy(batchesFor(100_000)));
 
     assertThat(server.scripts).isEqualTo(batchesFor(100_000));
@@ -136,7 +141,7 @@ class CloseWithManyLeasesTest {
     server.roundTrip = Duration.ofMillis(20);
     server.timeOfAScript = Duration.ofNanos(200_000);
 
-    locks.beginClose();
+    locks.close(Thread.currentThread());
     runtime.advance(server.roundTrip.multipliedBy(15));
 
     assertThat(server.scripts).isEqualTo(batchesFor(100_000));
@@ -148,7 +153,7 @@ class CloseWithManyLeasesTest {
     hold(5_000);
     server.isOnASilentMaster = name -> name.hashCode() % 3 == 0;
 
-    locks.beginClose();
+    locks.close(Thread.currentThread());
     runtime.advance(server.timeOfAScript.multipliedBy(batchesFor(5_000)));
 
     assertThat(server.released).hasSameSizeAs(leases);
@@ -160,7 +165,8 @@ class CloseWithManyLeasesTest {
     hold(5_000);
     server.isOnASilentMaster = name -> true;
 
-    assertThat(locks.close()).isFalse();
+    locks.close(Thread.currentThread());
+    assertThat(engine.cleanup.awaitPendingReleases()).isFalse();
 
     assertThat(server.released).hasSameSizeAs(leases);
   }
@@ -170,7 +176,7 @@ class CloseWithManyLeasesTest {
     hold(5_000);
     server.isDisconnected = true;
 
-    locks.beginClose();
+    locks.close(Thread.currentThread());
 
     assertThat(server.released).hasSameSizeAs(leases);
   }

@@ -55,8 +55,8 @@ class ManyWaitersTest {
   }
 
   @Test
-  void asyncWaiters_useNoThreads() {
-    Lease holder = lock.acquireAsync().toCompletableFuture().join();
+  void asyncWaiters_useNoThreads() throws InterruptedException {
+    Lease holder = lock.acquire();
     int before = threads.getThreadCount();
 
     List<CompletableFuture<Lease>> waiters = new ArrayList<>();

@@ -8,6 +8,7 @@ import io.holdfast.lock.Lease;
 import io.holdfast.lock.LockOptions;
 import io.holdfast.lock.ReleaseResult;
 import io.holdfast.lock.engine.DefaultLockClient;
+import io.holdfast.lock.engine.EngineFixture;
 import io.holdfast.lock.engine.ScriptedBackend;
 import io.holdfast.lock.spi.AcquireReply.Granted;
 import io.holdfast.lock.spi.Retention;
@@ -50,7 +51,7 @@ class RecalledGrantTest {
 
   @Test
   void close_withALeaseOfARetainableLock_releasesIt() {
-    Lease lease = acquire(client);
+    Lease lease = EngineFixture.acquiredBy(Thread.currentThread(), acquire(client));
 
     client.close();
 

@@ -182,7 +182,7 @@ class ReleaseToNextWaiterTest {
 
   @Test
   void close_withALeaseAndWaiters_grantsNoneOfThem() {
-    fixture.acquire();
+    EngineFixture.acquiredBy(Thread.currentThread(), fixture.acquire());
     List<CompletableFuture<Lease>> waiters = waiters(3);
 
     fixture.client.close();

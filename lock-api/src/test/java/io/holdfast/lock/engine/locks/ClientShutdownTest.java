@@ -182,28 +182,29 @@ class ClientShutdownTest extends StopFixture {
   }
 
   @Test
-  void close_withLeasesOfOtherThreads_releasesThemAndWarnsOnce() throws Exception {
+  void close_withLeasesOfOtherThreads_leavesThemToExpireAndWarnsOnce() throws Exception {
     List<Lease> leases =
         List.of(acquireWithoutThread(), threads.submit(client.lock(name + 2)::acquire).get());
 
     client.close();
     client.close();
 
-    assertThat(leases).extracting(Lease::state).containsOnly(LeaseState.RELEASED);
-    assertThat(warnings).singleElement().asString().contains("Call shutdown(timeout)");
+    assertThat(leases).extracting(Lease::state).containsOnly(LeaseState.LOST);
+    assertThat(leases)
+        .allSatisfy(lease -> assertThat(other.lock(lease.lockName()).tryAcquire()).isEmpty());
+    assertThat(warnings).filteredOn(each -> each.contains("Call shutdown(timeout)")).hasSize(1);
   }
 
   @Test
-  void close_withItsCallersLeaseAndTerms_doesNotWarnOfOtherThreads() throws Exception {
+  void close_withItsCallersLeaseAndALeaderThatReturns_releasesWithoutAWarning() throws Exception {
     Lease own = client.lock(name).acquire();
-    Candidacy one = client.election(name + 1).campaign(term -> {});
-    Candidacy two = client.election(name + 2).lead(LeaderWork.prompt());
-    await().until(() -> one.term().isPresent() && two.term().isPresent());
+    Candidacy leader = client.election(name + 2).lead(LeaderWork.prompt());
+    await().until(() -> leader.term().isPresent());
 
     client.close();
 
     assertThat(own.state()).isEqualTo(LeaseState.RELEASED);
-    assertThat(warnings).noneMatch(each -> each.contains("other threads"));
+    assertThat(warnings).noneMatch(each -> each.contains("Call shutdown(timeout)"));
   }
 
   @Test

@@ -9,6 +9,7 @@ import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.lock.DistributedLock;
+import io.holdfast.lock.LeaderElection.Candidacy;
 import io.holdfast.lock.LeaderElection.Candidate;
 import io.holdfast.lock.Lease;
 import io.holdfast.lock.LeaseState;
@@ -138,11 +139,11 @@ class KindsFailoverIT extends ReplicaFixture {
   }
 
   @Test
-  void leader_afterRoleSwap_keepsLeadership_untilItCloses() throws Exception {
+  void leader_afterRoleSwap_keepsLeadership_untilItResigns() throws Exception {
     BlockingQueue<String> elected = new LinkedBlockingQueue<>();
     LockClient first = connect(address.uri());
     LockClient second = connect(address.uri());
-    first.election(NAME).campaign(candidate("first", elected));
+    Candidacy leader = first.election(NAME).campaign(candidate("first", elected));
     assertThat(elected.poll(30, SECONDS)).isEqualTo("first");
     second.election(NAME).campaign(candidate("second", elected));
 
@@ -150,7 +151,7 @@ class KindsFailoverIT extends ReplicaFixture {
     awaitLocks(first);
     awaitLocks(second);
     assertThat(elected).isEmpty();
-    first.close();
+    leader.resign();
 
     assertThat(elected.poll(30, SECONDS)).isEqualTo("second");
   }
