@@ -2,6 +2,7 @@ package io.holdfast.lock.engine.lease;
 
 import io.holdfast.lock.BackendException;
 import io.holdfast.lock.LockContention;
+import io.holdfast.lock.internal.CallRejectedException;
 import io.holdfast.lock.internal.Durations;
 import io.holdfast.lock.spi.AcquireReply;
 import io.holdfast.lock.spi.LockEvents;
@@ -76,7 +77,7 @@ public sealed interface Outcome {
 
     /** Returns the outcome of an acquisition that a shutdown refuses. */
     public static Unavailable shuttingDown() {
-      return new Unavailable(new IllegalStateException("this application is shutting down"));
+      return new Unavailable(new CallRejectedException("this application is shutting down"));
     }
 
     static Unavailable expiredGrant() {

@@ -83,8 +83,8 @@ class ShutdownQueueTest extends LockFixture {
     // annotated, wait-for-holders, milliseconds of each call, calls that are served
     "true,  1m,  75,   40",
     "false, 1m,  75,   40",
-    "true,  1m,  600,  17", // Until 10 s after the start of the shutdown.
-    "true,  16s, 600,  14", // Until half of the time.
+    "true,  1m,  600,  9", // Until 5 s after the start of the shutdown.
+    "true,  8s,  600,  7", // Until half of the time.
     "true,  1m,  3000, 1"
   })
   void queue_isServedWhileItMoves_forALimitedTime(
