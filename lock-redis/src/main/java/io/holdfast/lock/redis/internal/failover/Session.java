@@ -130,8 +130,7 @@ public final class Session implements Reconnector.Connection {
 
   /**
    * Checks the role of a master at intervals, until the session ends. A demoted master that accepts
-   * writes refuses no request, so nothing else shows the change. The session stays in use until a
-   * master is found, because the clients that remain at this server still exclude each other.
+   * writes refuses no request, so nothing else shows the change.
    */
   void watchRole(TimeSource time) {
     if (hello.isReplica()) {
@@ -149,7 +148,7 @@ public final class Session implements Reconnector.Connection {
 
   private void onRole(ServerHello current) {
     if (current.isReplica()) {
-      report(Reason.INCOMPLETE, Failures.demoted(address()));
+      report(Reason.LOST, Failures.replica(address()));
     }
   }
 

@@ -323,19 +323,15 @@ class MasterIT extends ServerFixture implements OnEmbedded {
   }
 
   @Test
-  void demotedMaster_thatGoesOnReplying_doesNotEndTheSearch() {
+  void demotedMaster_thatAcceptsWrites_getsNoMoreWrites() {
     VirtualRuntime time = new VirtualRuntime();
     master.current().watchRole(time);
     demote(server, other, /* isReadOnly= */ false);
 
     time.advance(Duration.ofSeconds(20));
 
-    beforeThePeriodicChecks()
-        .until(
-            () -> {
-              assertThat(write()).succeedsWithin(TIMEOUT);
-              return route.lookups.get() > 5;
-            });
+    beforeThePeriodicChecks().until(() -> route.lookups.get() > 2);
+    assertThat(failureOf(write())).hasMessageContaining("is a replica");
   }
 
   // ---- messages
