@@ -3,6 +3,8 @@ package io.holdfast.lock.redis.testing;
 import io.holdfast.lock.redis.internal.script.Inbox;
 import io.holdfast.lock.redis.internal.script.ServerProfile;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 
 /** An inbox that receives messages from the test. */
@@ -11,6 +13,7 @@ public final class ScriptedInbox implements Inbox {
   private final List<String> closed;
   public Consumer<String> onMessage = message -> {};
   public Runnable onSubscribed = () -> {};
+  public CompletableFuture<Void> caughtUp = CompletableFuture.completedFuture(null);
 
   public ScriptedInbox(List<String> closed) {
     this.closed = closed;
@@ -25,6 +28,11 @@ public final class ScriptedInbox implements Inbox {
   public void listen(ServerProfile profile, Consumer<String> message, Runnable subscribed) {
     onMessage = message;
     onSubscribed = subscribed;
+  }
+
+  @Override
+  public CompletionStage<?> catchUp() {
+    return caughtUp;
   }
 
   @Override

@@ -231,6 +231,14 @@ public final class Session implements Reconnector.Connection {
         .thenCompose(subscribed -> requireReceiver(subscription));
   }
 
+  /** Sends a PING on the connection for messages, whose reply follows all earlier messages. */
+  CompletionStage<?> pingSubscriber() {
+    CompletionStage<StatefulRedisPubSubConnection<String, String>> opened = messages.get();
+    return opened == null
+        ? CompletableFuture.completedStage(null)
+        : opened.thenCompose(connection -> connection.async().ping());
+  }
+
   /** Returns the connection for messages, and opens it if there is none yet. */
   private CompletionStage<StatefulRedisPubSubConnection<String, String>> messages() {
     CompletableFuture<StatefulRedisPubSubConnection<String, String>> opened =
