@@ -14,6 +14,7 @@ import io.holdfast.lock.LockOptions;
 import io.holdfast.lock.LockQuery;
 import io.holdfast.lock.LockType;
 import io.holdfast.lock.ReentrantDistributedLock;
+import io.holdfast.lock.engine.EngineFixture;
 import java.lang.ref.Reference;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -239,6 +240,7 @@ record BlockingCall(String method, String on, Preparation preparation) {
           return ending(
               () -> {
                 try {
+                  EngineFixture.acquiredBy(Thread.currentThread(), held);
                   client.close();
                 } finally {
                   Reference.reachabilityFence(held); // Otherwise it would be reported as leaked.
