@@ -9,6 +9,7 @@ import io.holdfast.lock.Lease;
 import io.holdfast.lock.LockClient;
 import io.holdfast.lock.LockOptions;
 import io.lettuce.core.RedisClient;
+import io.lettuce.core.RedisURI;
 import io.lettuce.core.resource.ClientResources;
 import io.lettuce.core.resource.NettyCustomizer;
 import io.netty.channel.Channel;
@@ -58,11 +59,11 @@ final class CallingThreads implements AutoCloseable {
   private final AtomicInteger pendingCleaners = new AtomicInteger();
   private final Deque<Runnable> onClose = new ArrayDeque<>();
 
-  /** The application's own Redis client, which it shares with its lock client. */
+  /** The application's own Redis client, whose threads the locks share because it is a subclass. */
   final RedisClient application;
 
   CallingThreads(String uri) {
-    application = RedisClient.create(resources, uri);
+    application = new RedisClient(resources, RedisURI.create(uri)) {};
     onClose.push(() -> resources.shutdown(0, 0, SECONDS).awaitUninterruptibly());
     onClose.push(() -> application.shutdown(Duration.ZERO, Duration.ZERO));
   }

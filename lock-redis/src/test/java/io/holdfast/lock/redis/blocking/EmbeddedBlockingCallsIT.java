@@ -12,6 +12,7 @@ import io.holdfast.lock.redis.testing.TestServer;
 import io.holdfast.server.embedded.FaultyRedis;
 import io.holdfast.server.faults.LinkFault;
 import io.lettuce.core.RedisClient;
+import io.lettuce.core.RedisURI;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.DisplayName;
@@ -40,7 +41,7 @@ class EmbeddedBlockingCallsIT extends BlockingCallsContract {
   void inspect_onTheTimerThreadOfTheRedisClient_endsWithoutAReply() throws Exception {
     try (TestServer server = start();
         FaultyRedis link = FaultyRedis.inFrontOf("127.0.0.1", server.port());
-        RedisClient application = RedisClient.create(link.uri());
+        RedisClient application = new RedisClient(null, RedisURI.create(link.uri())) {};
         LockClient locks =
             RedisLocks.builder()
                 .client(application)

@@ -5,9 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.holdfast.lock.Lease;
 import io.holdfast.lock.LockClient;
 import io.holdfast.lock.spring.core.LockFixture;
+import io.lettuce.core.resource.ClientResources;
+import io.lettuce.core.resource.Transports;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -92,6 +95,28 @@ class ConnectionFactoryTest extends LockFixture {
     bare()
         .withUserConfiguration(AsInterface.class)
         .run(context -> assertThat(output).doesNotContain(REFRESH_WARNING));
+  }
+
+  @Test
+  void locks_whileTheApplicationBlocksItsIoThreads_areGranted() {
+    CompletableFuture<Void> callbacksEnd = new CompletableFuture<>();
+    withRedisOfBoot(bare(), redis().port())
+        .withPropertyValues("holdfast.lock.wait-time=10s", "holdfast.lock.redis.request-timeout=5s")
+        .run(
+            context -> {
+              LockClient locks = context.getBean(LockClient.class);
+              context.getBean(RedisConnectionFactory.class).getConnection().ping();
+              context
+                  .getBean(ClientResources.class)
+                  .eventLoopGroupProvider()
+                  .allocate(Transports.eventLoopGroupClass())
+                  .forEach(thread -> thread.execute(callbacksEnd::join));
+              try {
+                assertLocksOnTheServer(locks);
+              } finally {
+                callbacksEnd.complete(null);
+              }
+            });
   }
 
   @Test
