@@ -314,6 +314,17 @@ class LeaseTimeChangeTest {
   }
 
   @Test
+  void renew_thatAnotherOneReplaces_completesOnlyAfterAReply() {
+    Lease lease = fixture.acquire(FIXED);
+    fixture.backend.inject(Fault.DELAYS_REPLY);
+    CompletableFuture<Void> first = lease.renewAsync(SHORTER).toCompletableFuture();
+
+    renew(lease, LONGER);
+
+    assertThat(first).isNotDone();
+  }
+
+  @Test
   void renew_repeatedBeforeTheReply_completesBothWithTheLastTime() {
     Lease lease = fixture.acquire(FIXED);
 

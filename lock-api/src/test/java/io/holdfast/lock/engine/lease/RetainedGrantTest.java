@@ -180,6 +180,16 @@ class RetainedGrantTest {
   }
 
   @Test
+  void retainedLock_whoseRenewalIsOverdue_isAcquiredForAWholeLeaseTime() {
+    release(acquire(client));
+    runtime.pause(Duration.ofSeconds(28));
+
+    Lease lease = runtime.granted(client.lock(NAME).acquireAsync().toCompletableFuture());
+
+    assertThat(lease.validity()).isGreaterThan(Duration.ofSeconds(29));
+  }
+
+  @Test
   void retainedLock_whoseRenewalFails_isReleased() {
     release(acquire(client));
     backend.inject(Fault.FAILS);
