@@ -11,6 +11,12 @@ public abstract sealed class LockException extends RuntimeException
 
   private final String lockName;
 
+  /** Creates an exception whose cause can still be set. */
+  LockException(String lockName, String message) {
+    super(message);
+    this.lockName = lockName;
+  }
+
   LockException(String lockName, String message, @Nullable Throwable cause) {
     super(message, cause);
     this.lockName = lockName;

@@ -146,17 +146,18 @@ public abstract class WaitLimitContractTest {
 
   @ParameterizedTest
   @EnumSource
-  void burst_onABusyLock_leavesHalfOfThePlacesWaiting_andServesThem(Kind kind) throws Exception {
+  void burst_onABusyLock_leavesOneCallWaitingInEachPlace_andServesThem(Kind kind) throws Exception {
     Lease held = kind.block(other, name);
     List<CompletableFuture<ReleaseResult>> burst = calls(kind.of(limited, name), 20);
-    await().until(() -> burst.stream().filter(CompletableFuture::isDone).count() >= 18);
+    await()
+        .until(() -> burst.stream().filter(CompletableFuture::isDone).count() >= 20 - MAX_WAITERS);
     Map<Boolean, List<CompletableFuture<ReleaseResult>>> byDone =
         burst.stream().collect(Collectors.partitioningBy(CompletableFuture::isDone));
 
     held.release();
 
     assertThat(byDone.get(false))
-        .hasSize(MAX_WAITERS / 2)
+        .hasSize(MAX_WAITERS)
         .allMatch(call -> call.join() == ReleaseResult.RELEASED);
     assertThat(byDone.get(true))
         .allSatisfy(
@@ -243,7 +244,7 @@ public abstract class WaitLimitContractTest {
     DistributedLock read = Kind.READ_LOCK.of(limited, name);
     for (int round = 0; round < 10; round++) {
       Lease writer = Kind.WRITE_LOCK.block(other, name);
-      List<CompletableFuture<ReleaseResult>> earlier = calls(read, MAX_WAITERS / 2);
+      List<CompletableFuture<ReleaseResult>> earlier = calls(read, MAX_WAITERS);
       await().until(() -> places() == earlier.size());
 
       writer.release();

@@ -3,6 +3,7 @@ package io.holdfast.lock.engine.lease;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
+import static org.awaitility.Awaitility.await;
 
 import io.holdfast.lock.BackendException;
 import io.holdfast.lock.DistributedLock;
@@ -28,6 +29,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.Lock;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Nested;
@@ -36,8 +40,11 @@ import org.junit.jupiter.api.Test;
 /** Which calls of a client wait, and what the others get. */
 class WaitLimitTest {
 
-  private static final int MAX = 12;
-  private static final int HALF = MAX / 2;
+  private static final int MAX = 18;
+
+  /** One queue stops growing at eight times the two places that it leaves free. */
+  private static final int LONGEST = 16;
+
   private static final String HOT = "hot";
   private static final Duration MOMENT = Duration.ofMillis(5);
   private static final AcquireReply COLLISION =
@@ -55,6 +62,15 @@ class WaitLimitTest {
     LockClient limited = DefaultLockClient.create(own, DEFAULTS, runtime);
     LockFactory.waitLimitOf(limited.admin()).setMax(maxWaiters);
     return limited;
+  }
+
+  /** Returns the time in which threads block, which virtual time does not show. */
+  private static long realNanoTime() {
+    return System.nanoTime();
+  }
+
+  private static Thread newThread(Runnable task) {
+    return new Thread(task, "caller");
   }
 
   private static int placesOf(LockClient limited) {
@@ -95,7 +111,8 @@ class WaitLimitTest {
   @Test
   void requireValid_zero_saysHowToHaveNoLimit() {
     assertThatThrownBy(() -> WaitLimit.requireValid(0))
-        .hasMessage("maxWaiters must be 1 or more, was 0. Omit it for no limit");
+        .hasMessage("maxWaiters must be 1 or more, was 0. Use -1 for no limit");
+    assertThat(WaitLimit.requireValid(-1)).isEqualTo(WaitLimit.NONE);
     assertThat(WaitLimit.requireValid(1)).isOne();
   }
 
@@ -103,36 +120,37 @@ class WaitLimitTest {
   class Queues {
 
     @Test
-    void lockOfAnotherClient_getsHalfOfThePlaces() {
+    void lockOfAnotherClient_getsEightNinthsOfThePlaces() {
       hold(other.lock(HOT));
 
-      assertThat(waiting(calls(client.lock(HOT), 100))).isEqualTo(HALF);
+      assertThat(waiting(calls(client.lock(HOT), 100))).isEqualTo(LONGEST);
     }
 
     @Test
-    void lockOfThisClient_getsHalfOfThePlaces() {
+    void lockOfThisClient_getsEightNinthsOfThePlaces() {
       hold(client.lock(HOT));
 
-      assertThat(waiting(calls(client.lock(HOT), 100))).isEqualTo(HALF);
+      assertThat(waiting(calls(client.lock(HOT), 100))).isEqualTo(LONGEST);
     }
 
     @Test
-    void readersBehindAWriter_getHalfOfThePlaces() {
+    void readersBehindAWriter_getEightNinthsOfThePlaces() {
       hold(other.readWriteLock(HOT).writeLock());
 
-      assertThat(waiting(calls(client.readWriteLock(HOT).readLock(), 100))).isEqualTo(HALF);
+      assertThat(waiting(calls(client.readWriteLock(HOT).readLock(), 100))).isEqualTo(LONGEST);
     }
 
     @Test
-    void fiveBusyLocks_getASixthEach() {
+    void fiveBusyLocks_shareThePlaces() {
+      LockClient large = limited(backend, 41);
       List<String> names = IntStream.range(0, 5).mapToObj(i -> HOT + i).toList();
       names.forEach(name -> hold(other.lock(name)));
 
       for (int round = 0; round < 20; round++) {
-        names.forEach(name -> calls(client.lock(name), 1));
+        names.forEach(name -> calls(large.lock(name), 1));
       }
 
-      assertThat(client.admin().localWaiters()).hasSize(5).allMatch(each -> each.count() == 2);
+      assertThat(large.admin().localWaiters()).hasSize(5).allMatch(each -> each.count() == 8);
     }
 
     @Test
@@ -156,14 +174,14 @@ class WaitLimitTest {
       backend.inject(Fault.NONE);
       backend.sendDelayedReplies();
 
-      assertThat(waiting(burst)).isEqualTo(HALF);
-      assertThat(burst.subList(0, HALF)).noneMatch(CompletableFuture::isDone);
+      assertThat(waiting(burst)).isEqualTo(LONGEST);
+      assertThat(burst.subList(0, LONGEST)).noneMatch(CompletableFuture::isDone);
     }
 
     @Test
     void queue_afterAGrant_acceptsAnotherCall() {
       Lease held = hold(other.lock(HOT));
-      List<CompletableFuture<Lease>> queue = calls(client.lock(HOT), HALF);
+      List<CompletableFuture<Lease>> queue = calls(client.lock(HOT), LONGEST);
 
       held.release();
       runtime.granted(queue.get(0));
@@ -280,23 +298,37 @@ class WaitLimitTest {
     @Test
     void busyLock_failsWithAMessageThatNamesTheLimitAndNoWait() {
       hold(other.lock(HOT));
-      calls(client.lock(HOT), HALF);
+      calls(client.lock(HOT), LONGEST);
 
       assertThat(failureOf(call(client.lock(HOT))))
           .isInstanceOfSatisfying(
               LockTimeoutException.class, timeout -> assertThat(timeout.waitTime()).isZero())
           .hasMessage(
               "Lock 'hot' is held by another owner: no lock after 0 ms. The call did not wait,"
-                  + " because too many calls of this client are waiting: its limit is 12"
+                  + " because too many calls of this client are waiting: its limit is 18"
                   + " (maxWaiters, or holdfast.lock.max-waiters).");
     }
 
     @Test
     void tryAcquire_ofABusyLock_returnsEmpty() throws Exception {
       hold(other.lock(HOT));
-      calls(client.lock(HOT), HALF);
+      calls(client.lock(HOT), LONGEST);
 
       assertThat(client.lock(HOT).tryAcquire(Duration.ofMinutes(1))).isEmpty();
+    }
+
+    @Test
+    void tryLock_inALoop_doesNotSpin() throws Exception {
+      hold(other.lock(HOT));
+      calls(client.lock(HOT), LONGEST);
+      Lock view = client.lock(HOT).asLock();
+      long start = realNanoTime();
+
+      for (int i = 0; i < 5; i++) {
+        assertThat(view.tryLock(10, TimeUnit.SECONDS)).isFalse();
+      }
+
+      assertThat(Duration.ofNanos(realNanoTime() - start)).isGreaterThan(Duration.ofMillis(250));
     }
 
     @Test
@@ -452,34 +484,47 @@ class WaitLimitTest {
     }
 
     @Test
-    void callsForDifferentLocks_getHalfOfThePlaces_andOutlastIt() {
+    void callsForDifferentLocks_getEightNinthsOfThePlaces_andOutlastIt() {
       backend.inject(Fault.FAILS);
       List<CompletableFuture<Lease>> calls = callsForDifferentLocks(100);
       runtime.advance(Duration.ofSeconds(5));
-      assertThat(waiting(calls)).isEqualTo(HALF);
+      assertThat(waiting(calls)).isEqualTo(LONGEST);
 
       backend.inject(Fault.NONE);
       runtime.advance(Duration.ofSeconds(1));
 
-      calls.subList(0, HALF).forEach(runtime::granted);
+      calls.subList(0, LONGEST).forEach(runtime::granted);
     }
 
     @Test
     void callsBehindAFailedRequest_countAsWaitingForTheBackend() {
       backend.inject(Fault.FAILS);
-      assertThat(waiting(calls(client.lock(HOT), 100))).isEqualTo(HALF);
+      assertThat(waiting(calls(client.lock(HOT), 100))).isEqualTo(LONGEST);
 
       assertThat(waiting(callsForDifferentLocks(10))).isZero();
+    }
+
+    @Test
+    void waitersThatOutlastIt_andFindTheirLocksBusy_noLongerWaitForTheBackend() {
+      IntStream.range(0, LONGEST).forEach(i -> hold(other.lock("order:" + i)));
+      backend.inject(Fault.FAILS);
+      callsForDifferentLocks(LONGEST);
+      backend.inject(Fault.NONE);
+      runtime.advance(Duration.ofSeconds(2));
+
+      backend.inject(Fault.FAILS);
+
+      assertThat(call(client.lock(HOT))).as("the first call of the next outage").isNotDone();
     }
 
     @Test
     void callWithoutAPlace_failsAsUnavailable_andNamesTheLimit() {
       backend.inject(Fault.FAILS);
 
-      assertThat(failureOf(callsForDifferentLocks(HALF + 1).get(HALF)))
+      assertThat(failureOf(callsForDifferentLocks(LONGEST + 1).get(LONGEST)))
           .isInstanceOf(LockUnavailableException.class)
           .hasMessageContaining("The call was not retried")
-          .hasMessageContaining("its limit is 12")
+          .hasMessageContaining("its limit is 18")
           .hasCauseInstanceOf(BackendException.class);
     }
 
@@ -504,7 +549,7 @@ class WaitLimitTest {
     @Test
     void callWithoutAPlace_justAfterIt_getsItsFreeLock() {
       backend.inject(Fault.FAILS);
-      calls(client.lock(HOT), HALF);
+      calls(client.lock(HOT), LONGEST);
       backend.inject(Fault.NONE);
 
       runtime.granted(call(client.lock(HOT)));
@@ -514,7 +559,7 @@ class WaitLimitTest {
     void callWithoutAPlace_justAfterIt_findsABusyLockTakenAndNotUnavailable() {
       hold(other.lock(HOT));
       backend.inject(Fault.FAILS);
-      calls(client.lock(HOT), HALF);
+      calls(client.lock(HOT), LONGEST);
       backend.inject(Fault.NONE);
 
       assertThat(failureOf(call(client.lock(HOT)))).isInstanceOf(LockTimeoutException.class);
@@ -523,7 +568,7 @@ class WaitLimitTest {
     @Test
     void refusalFromBeforeIt_isNotRepeated() {
       hold(other.lock(HOT));
-      calls(client.lock(HOT), HALF);
+      calls(client.lock(HOT), LONGEST);
       backend.inject(Fault.FAILS);
       runtime.advance(Duration.ofSeconds(2));
 
@@ -550,7 +595,7 @@ class WaitLimitTest {
       LockClient sharded = limited(shards.backend(), MAX);
       IntStream.range(0, 30).forEach(i -> calls(sharded.lock("down:" + i), 1));
       runtime.advance(Duration.ofSeconds(2));
-      assertThat(placesOf(sharded)).isEqualTo(HALF);
+      assertThat(placesOf(sharded)).isEqualTo(LONGEST);
 
       CompletableFuture<Lease> free = call(sharded.lock("up"));
       runtime.advance(MOMENT);
@@ -561,6 +606,54 @@ class WaitLimitTest {
 
   @Nested
   class Exemptions {
+
+    private boolean needsAPlace(Thread caller) {
+      return LockFactory.waitLimitOf(client.admin()).newPlace(DEFAULTS.waitTime(), caller, false)
+          != null;
+    }
+
+    @Test
+    void threadThatHoldsAnotherLock_waits() throws Exception {
+      Lease hot = hold(other.lock(HOT));
+      takeAllPlaces(client, MAX);
+      FutureTask<Boolean> nested =
+          new FutureTask<>(
+              () ->
+                  client
+                      .lock("own")
+                      .callWithLease(own -> client.lock(HOT).callWithLease(Lease::isHeld)));
+      newThread(nested).start();
+      await().until(() -> nested.isDone() || store.waiting() > MAX);
+
+      hot.release();
+
+      assertThat(nested.get()).isTrue();
+    }
+
+    @Test
+    void thread_isExemptUntilItsLastLeaseHasEnded() throws Exception {
+      Lease released = client.multiLock(List.of("a", "b")).acquire();
+      Lease expiring =
+          client
+              .lock("c", LockOptions.builder().fixedLease(Duration.ofSeconds(1)).build())
+              .acquire();
+      released.release();
+      assertThat(needsAPlace(Thread.currentThread())).isFalse();
+      assertThat(needsAPlace(newThread(() -> {}))).isTrue();
+
+      runtime.advance(Duration.ofSeconds(1));
+
+      assertThat(expiring.isHeld()).isFalse();
+      assertThat(needsAPlace(Thread.currentThread())).isTrue();
+    }
+
+    @Test
+    void threadThatHoldsAMultiLock_needsNoPlace() throws Exception {
+      try (Lease both = client.multiLock(List.of("a", "b")).acquire()) {
+        assertThat(both.isHeld()).isTrue();
+        assertThat(needsAPlace(Thread.currentThread())).isFalse();
+      }
+    }
 
     @Test
     void waitOfAnHour_needsNoPlace() {
@@ -577,7 +670,7 @@ class WaitLimitTest {
       hold(other.lock(HOT));
       calls(client.lock(HOT, LockOptions.builder().waitTime(Duration.ofHours(1)).build()), 20);
 
-      assertThat(waiting(calls(client.lock(HOT), 100))).isEqualTo(HALF);
+      assertThat(waiting(calls(client.lock(HOT), 100))).isEqualTo(LONGEST);
     }
 
     @Test

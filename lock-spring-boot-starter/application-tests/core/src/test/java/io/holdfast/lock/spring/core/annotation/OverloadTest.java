@@ -39,6 +39,7 @@ class OverloadTest extends LockFixture {
 
   private static final int THREADS = 20;
   private static final int MAX_WAITERS = 12;
+  private static final int LONGEST_QUEUE = 11;
   private static final int ORDERS = 3 * THREADS;
 
   private static final AtomicInteger THREADS_IN_ORDERS = new AtomicInteger();
@@ -157,7 +158,7 @@ class OverloadTest extends LockFixture {
     redis().inject(crash);
     try {
       List<CompletableFuture<String>> orders = burst(path);
-      awaitWaitingThreads(orders, MAX_WAITERS / 2);
+      awaitWaitingThreads(orders, LONGEST_QUEUE);
       assertThat(get("/page").join()).isEqualTo("page");
       return orders;
     } finally {
@@ -168,16 +169,19 @@ class OverloadTest extends LockFixture {
   }
 
   @Test
-  void hotItem_blocksHalfOfThePlaces_andNeitherPagesNorOtherItems() {
+  void hotItem_blocksMostPlaces_andNeitherPagesNorOtherItems() {
     Lease held = holdElsewhere("item:hot");
     List<CompletableFuture<String>> orders = burst(i -> "/order/hot");
 
-    awaitWaitingThreads(orders, MAX_WAITERS / 2);
+    awaitWaitingThreads(orders, LONGEST_QUEUE);
     assertThat(get("/page").join()).isEqualTo("page");
     assertThat(get("/order/idle").join()).isEqualTo("sold");
 
     held.release();
-    assertThat(answers(orders)).containsOnly("sold", "busy").filteredOn("sold"::equals).hasSize(6);
+    assertThat(answers(orders))
+        .containsOnly("sold", "busy")
+        .filteredOn("sold"::equals)
+        .hasSize(LONGEST_QUEUE);
   }
 
   @Test
@@ -186,7 +190,7 @@ class OverloadTest extends LockFixture {
     List<CompletableFuture<String>> orders = burst(i -> "/order/" + i % 5);
 
     await().until(() -> orders.stream().filter(order -> !order.isDone()).count() <= MAX_WAITERS);
-    assertThat(THREADS_IN_ORDERS).hasValueBetween(MAX_WAITERS / 2, MAX_WAITERS);
+    assertThat(THREADS_IN_ORDERS).hasValueBetween(LONGEST_QUEUE, MAX_WAITERS);
     assertThat(get("/page").join()).isEqualTo("page");
 
     held.forEach(Lease::release);
@@ -194,20 +198,20 @@ class OverloadTest extends LockFixture {
   }
 
   @Test
-  void outage_blocksHalfOfThePlaces_whoseOrdersOutlastIt() {
+  void outage_blocksMostPlaces_whoseOrdersOutlastIt() {
     List<CompletableFuture<String>> orders = burstInAnOutage(i -> "/order/outage-" + i);
 
     assertThat(answers(orders))
         .containsOnly("sold", "unavailable")
         .filteredOn("sold"::equals)
-        .hasSize(6);
+        .hasSize(LONGEST_QUEUE);
   }
 
   @Test
   void fallbackForOutages_inABurst_doesNotRun() {
     Lease held = holdElsewhere("item:burst");
     List<CompletableFuture<String>> orders = burst(i -> "/fallback/burst");
-    awaitWaitingThreads(orders, MAX_WAITERS / 2);
+    awaitWaitingThreads(orders, LONGEST_QUEUE);
 
     held.release();
 

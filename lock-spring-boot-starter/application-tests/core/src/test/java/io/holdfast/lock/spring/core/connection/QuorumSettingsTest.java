@@ -66,7 +66,7 @@ class QuorumSettingsTest extends LockFixture {
         .run(
             context -> {
               DistributedLock lock = context.getBean(RedLockClient.class).lock("item");
-              Lease held = lock.acquire();
+              Lease held = lock.acquireAsync().toCompletableFuture().get();
               CompletableFuture<Lease> first = lock.acquireAsync().toCompletableFuture();
 
               assertThatThrownBy(lock::acquire).hasMessageContaining("its limit is 1");

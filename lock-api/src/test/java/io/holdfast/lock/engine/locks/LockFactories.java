@@ -1,0 +1,13 @@
+package io.holdfast.lock.engine.locks;
+
+import io.holdfast.lock.engine.lease.NamedLocks;
+
+/** Gives tests of other packages the parts of a {@link LockFactory}. */
+public final class LockFactories {
+
+  private LockFactories() {}
+
+  public static NamedLocks namedLocksOf(LockFactory factory) {
+    return factory.named;
+  }
+}
