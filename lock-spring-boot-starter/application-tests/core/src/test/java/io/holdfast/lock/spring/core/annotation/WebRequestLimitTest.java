@@ -42,7 +42,7 @@ import org.springframework.web.bind.annotation.RestController;
 
 /** A shop on Tomcat that sets no limit on waiters. */
 @Tag("ci")
-class DefaultWaitLimitTest extends LockFixture {
+class WebRequestLimitTest extends LockFixture {
 
   /** Gives 15 places, of which one queue gets 14. */
   private static final String TWENTY_THREADS = "server.tomcat.threads.max=20";
