@@ -24,8 +24,8 @@ public record FencingToken(long value) {
     CallLease call = CallLease.current();
     if (call == null) {
       throw new IllegalStateException(
-          "No @DistributedLock method runs on this thread, so there is no fencing token. Was the"
-              + " method called from within its own object? Call it through the bean.");
+          "No @DistributedLock method runs on this thread, so there is no fencing token. "
+              + MissingLock.advice());
     }
     return new FencingToken(call.fencingToken());
   }

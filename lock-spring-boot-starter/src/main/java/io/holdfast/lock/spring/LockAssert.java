@@ -13,8 +13,9 @@ import java.util.List;
  * <pre>{@code LockAssert.assertHeld();}</pre>
  *
  * <p>Works on the thread of a {@link DistributedLock} method while the method is running. The
- * assertions do not work on threads that the method starts, nor in operators of a {@code Mono} or
- * {@code Flux} that run after the method has returned.
+ * assertions do not work on threads that the method starts, nor in a Kotlin {@code suspend}
+ * function, nor in operators of a {@code Mono} or {@code Flux} that run after the method has
+ * returned.
  */
 public final class LockAssert {
 
@@ -36,8 +37,7 @@ public final class LockAssert {
     CallLease innermost = CallLease.current();
     if (innermost == null) {
       throw new IllegalStateException(
-          "This thread holds no @DistributedLock. Was the method called from within its own"
-              + " object? Call it through the bean.");
+          "This thread holds no @DistributedLock. " + MissingLock.advice());
     }
     innermost.ensureHeld();
   }
@@ -68,9 +68,7 @@ public final class LockAssert {
       }
     }
     throw new IllegalStateException(
-        "This thread does not hold lock '%s'. Was the method called from within its own object?"
-                .formatted(lockName)
-            + " Call it through the bean.");
+        "This thread does not hold lock '%s'. %s".formatted(lockName, MissingLock.advice()));
   }
 
   /** For unit tests that call a class without a proxy, and therefore without locks. */

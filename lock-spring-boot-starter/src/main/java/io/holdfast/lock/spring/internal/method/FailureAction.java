@@ -6,10 +6,14 @@ import io.holdfast.lock.spring.LockDeclarationException;
 import io.holdfast.lock.spring.LockFailureHandler;
 import io.holdfast.lock.spring.LockedCall;
 import io.holdfast.lock.spring.OnFailure;
+import java.lang.reflect.Method;
+import java.lang.reflect.TypeVariable;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.BeanFactory;
+import org.springframework.core.KotlinDetector;
+import org.springframework.core.MethodParameter;
 
 /** What happens if a call does not get its lock. */
 @FunctionalInterface
@@ -51,10 +55,30 @@ interface FailureAction {
           "it returns %s, which has no empty value for a skipped call".formatted(type),
           "Return Optional or a nullable type, or do not use SKIP");
     }
+    if (ExecutionModel.empty(type) == null && forbidsNull(locked.method())) {
+      throw locked.invalid(
+          "a skipped call returns null, but its Kotlin return type cannot be null",
+          "Add ? to the return type, or do not use SKIP");
+    }
     return (call, proxy, failure) -> {
       LOG.debug("Skipped {}: {}", locked, failure.getMessage()); // It names lock and holder.
       return ExecutionModel.empty(type);
     };
+  }
+
+  /** Returns whether a Kotlin function certainly may not return null. A flow is empty instead. */
+  private static boolean forbidsNull(Method method) {
+    if (!KotlinDetector.isKotlinReflectPresent()
+        || !KotlinDetector.isKotlinType(method.getDeclaringClass())) {
+      return false;
+    }
+    MethodParameter result =
+        new MethodParameter(method, -1); // Knows the type of a suspend function.
+    Class<?> type = result.getParameterType();
+    return type != void.class
+        && !result.isOptional()
+        && !(result.getGenericParameterType() instanceof TypeVariable<?>)
+        && DeferredWork.adapter(type) == null;
   }
 
   private static FailureAction fallback(

@@ -24,6 +24,8 @@ open class Suspending {
     @DistributedLock("suspend:token")
     open suspend fun token(token: FencingToken?): Long = token!!.value
 
+    @DistributedLock("suspend:token") open suspend fun execute(action: Runnable) = action.run()
+
     @DistributedLock("suspend:skip", waitTime = "0s", onFailure = OnFailure.SKIP)
     open suspend fun skipped(): String? = "ran"
 
@@ -54,6 +56,8 @@ class Calls(private val bean: Suspending) {
     fun countArguments(): CompletableFuture<String> = scope.future { bean.countArguments(end) }
 
     fun token(): CompletableFuture<Long> = scope.future { bean.token(null) }
+
+    fun execute(action: Runnable): CompletableFuture<Unit> = scope.future { bean.execute(action) }
 
     fun skipped(): CompletableFuture<String?> = scope.future { bean.skipped() }
 
