@@ -7,8 +7,8 @@ import org.springframework.core.env.Environment;
 
 /**
  * A property that switches a part of the starter off. Each switch is on by default, and means what
- * Spring Boot binds it to: {@code on}, {@code yes} and {@code 1} are true, too. A value that is no
- * boolean switches the part off.
+ * Spring Boot binds it to: {@code on}, {@code yes} and {@code 1} are true, too. A value that is not
+ * a boolean fails the start.
  */
 public enum Switch {
   /** All of the starter. The other switches count only if this switch is on. */

@@ -120,18 +120,17 @@ class AotTest {
 
   @Test
   @Tag("slow")
-  void locks_thatOnlyTheBuildSwitchedOff_areAnError(CapturedOutput output) throws Exception {
-    assertThat(buildAndRun(addressOfLocks, "holdfast.lock.enabled=false")).startsWith("unlocked");
-    assertThat(output)
-        .contains("ERROR SwitchCheck - holdfast.lock.enabled is true, but locks are off")
-        .containsOnlyOnce(FIXED);
+  void locks_thatOnlyTheBuildSwitchedOff_failTheStart() throws Exception {
+    assertThat(buildAndRun(addressOfLocks, "holdfast.lock.enabled=false"))
+        .startsWith("failed")
+        .contains("holdfast.lock.enabled is true, but locks are off", FIXED);
   }
 
   @Test
   @Tag("slow")
-  void annotations_thatOnlyTheBuildSwitchedOff_areAnError(CapturedOutput output) throws Exception {
+  void annotations_thatOnlyTheBuildSwitchedOff_failTheStart() throws Exception {
     assertThat(buildAndRun(addressOfLocks, "holdfast.lock.annotation.enabled=false"))
-        .startsWith("unlocked");
-    assertThat(output).contains(FIXED + " application with holdfast.lock.annotation.enabled=true");
+        .startsWith("failed")
+        .contains(FIXED + " application with holdfast.lock.annotation.enabled=true");
   }
 }

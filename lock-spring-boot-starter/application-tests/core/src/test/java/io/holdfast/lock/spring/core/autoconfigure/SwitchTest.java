@@ -120,21 +120,29 @@ class SwitchTest extends LockFixture {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"\"true\"", "", "true # comment"})
-  void noBoolean_leavesLocksOff_withAnError(String value, CapturedOutput output) {
+  @ValueSource(strings = {"ture", "\"true\"", "", "true # comment"})
+  void noBoolean_failsTheStart(String value) {
     with(bare(), "enabled", value)
-        .run(context -> assertThat(context).hasNotFailed().doesNotHaveBean(LockClient.class));
-    assertThat(output)
-        .containsOnlyOnce("ERROR SwitchCheck")
-        .contains("enabled is [" + value + "], which is no boolean, so locks are off");
+        .run(
+            context ->
+                assertRejected(
+                    context,
+                    "enabled is [" + value + "], which is not a boolean",
+                    "Write true or false"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"annotation.enabled", "integration.enabled", "shedlock.enabled"})
+  void noBoolean_forAPart_failsTheStart(String name) {
+    with(application(), name, "ture")
+        .run(context -> assertRejected(context, name + " is [ture]", "Write true or false"));
   }
 
   /** YAML makes a number of {@code enabled: 1}, which Spring Boot does not bind to a boolean. */
   @Test
-  void number_leavesLocksOff_withAnError(CapturedOutput output) {
+  void number_failsTheStart() {
     with(bare(), "enabled", 1)
-        .run(context -> assertThat(context).hasNotFailed().doesNotHaveBean(LockClient.class));
-    assertThat(output).contains("which is no boolean, so locks are off");
+        .run(context -> assertRejected(context, "is not a boolean", "Write true or false"));
   }
 
   @Test
@@ -178,15 +186,16 @@ class SwitchTest extends LockFixture {
   }
 
   @Test
-  void missingConfigurationOfAnnotations_namesTheUnlockedBeans(CapturedOutput output) {
+  void missingConfigurationOfAnnotations_failsTheStart() {
     new ApplicationContextRunner()
         .withConfiguration(AutoConfigurations.of(LockAutoConfiguration.class))
         .withPropertyValues(longTimeouts())
         .withPropertyValues("holdfast.lock.redis.uri=" + redis().uri())
         .withBean(Bare.Worker.class)
-        .run(context -> assertThat(context).hasNotFailed());
-    assertThat(output)
-        .contains("LockAnnotationAutoConfiguration is not active", "Worker] run without their");
+        .run(
+            context ->
+                assertRejected(
+                    context, "Worker] would run without their locks", "do not exclude it"));
   }
 
   static class OwnAnnotations extends LockAnnotationAutoConfiguration {}
