@@ -201,7 +201,17 @@ class InvalidAnnotationTest extends LockFixture {
 
   @Test
   void leaseTimeWithoutUnit() {
-    assertRejected(TimeWithoutUnit.class, "'30' is in milliseconds", "leaseTime = \"30s\"");
+    assertRejected(TimeWithoutUnit.class, "'30' has no unit", "leaseTime = \"30s\"");
+  }
+
+  static class HourInSeconds {
+    @DistributedLock(name = "a", maxHold = "3600")
+    public void work() {}
+  }
+
+  @Test
+  void maxHoldWithoutUnit() {
+    assertRejected(HourInSeconds.class, "maxHold '3600' has no unit", "\"3600s\"");
   }
 
   static class MinBeyondMax {

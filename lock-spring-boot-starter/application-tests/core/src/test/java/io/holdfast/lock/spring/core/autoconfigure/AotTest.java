@@ -51,11 +51,10 @@ class AotTest {
   }
 
   @Test
-  void address_thatTheBuildLacked_isAnError_andMovesNoLock(CapturedOutput output) throws Exception {
+  void address_thatTheBuildLacked_failsTheStart() throws Exception {
     assertThat(buildAndRun(addressOfLocks, withCache))
-        .startsWith("locked at [cache/holdfast:{report}]");
-    assertThat(output)
-        .contains("ERROR UnusedPropertyCheck - Locks use the application's Redis, although")
+        .startsWith("failed")
+        .contains("Locks use the application's Redis, although")
         .contains(FIXED + " application with any value for holdfast.lock.redis.uri");
   }
 
@@ -104,18 +103,18 @@ class AotTest {
 
   @Test
   @Tag("slow")
-  void address_afterABuildWithEmbeddedLocks_isAnError(CapturedOutput output) throws Exception {
+  void address_afterABuildWithEmbeddedLocks_failsTheStart() throws Exception {
     assertThat(buildAndRun(addressOfLocks, "holdfast.lock.embedded=true"))
-        .startsWith("locked at []");
-    assertThat(output).contains("ERROR UnusedPropertyCheck - Locks use an embedded server", FIXED);
+        .startsWith("failed")
+        .contains("Locks use an embedded server", FIXED);
   }
 
   @Test
   @Tag("slow")
-  void address_thatOnlyTheBuildHad_isAnError(CapturedOutput output) throws Exception {
+  void address_thatOnlyTheBuildHad_failsTheStart() throws Exception {
     assertThat(buildAndRun(Map.of(), withCache, "holdfast.lock.redis.uri=any"))
-        .startsWith("failed");
-    assertThat(output).contains(FIXED + " application without an address for locks");
+        .startsWith("failed")
+        .contains(FIXED + " application without an address for locks");
   }
 
   @Test

@@ -3,9 +3,7 @@ package io.holdfast.lock.spring.core.autoconfigure;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.lock.LockClient;
-import io.holdfast.lock.spring.DistributedJob;
 import io.holdfast.lock.spring.DistributedLock;
-import io.holdfast.lock.spring.autoconfigure.LockProperties;
 import io.holdfast.lock.spring.core.LockFixture;
 import jakarta.annotation.PostConstruct;
 import org.junit.jupiter.api.Tag;
@@ -13,11 +11,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
-import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.test.context.support.TestPropertySourceUtils;
 
 /** Mistakes in properties and annotations that do not fail the start. */
@@ -25,21 +21,10 @@ import org.springframework.test.context.support.TestPropertySourceUtils;
 @Tag("ci")
 class ConfigurationWarningTest extends LockFixture {
 
-  /** Waits for 5 ms. */
   static class Impatient {
 
-    @DistributedLock(name = "impatient", waitTime = "5")
+    @DistributedLock(name = "impatient", waitTime = "5ms")
     public void run() {}
-  }
-
-  static class HourInSeconds {
-
-    @DistributedLock(name = "long", maxHold = "3600")
-    public void run() {}
-
-    @Scheduled(cron = "-")
-    @DistributedJob(name = "nightly", maxHold = "7200")
-    public void runNightly() {}
   }
 
   /** Is called before its bean has a proxy. */
@@ -48,47 +33,6 @@ class ConfigurationWarningTest extends LockFixture {
     @PostConstruct
     @DistributedLock("init")
     public void init() {}
-  }
-
-  @Test
-  void unknownProperty_isLogged(CapturedOutput output) {
-    application()
-        .withPropertyValues("holdfast.lock.redis.url=redis://elsewhere")
-        .run(context -> assertThat(context).hasNotFailed());
-    assertThat(output).contains("There is no property holdfast.lock.redis.url");
-  }
-
-  @ParameterizedTest
-  @ValueSource(strings = {"wait-time", "max-hold", "retain", "shutdown.wait-for-holders"})
-  void durationWithoutUnit_isLogged(String property, CapturedOutput output) {
-    application()
-        .withPropertyValues("holdfast.lock." + property + "=30")
-        .run(context -> assertThat(context).hasNotFailed());
-    assertThat(output).contains("holdfast.lock." + property + "=30 is in milliseconds. Write 30s");
-  }
-
-  @Test
-  void durationWithoutUnit_ofAnAnnotation_isLogged(CapturedOutput output) {
-    application().withBean(Impatient.class).run(context -> assertThat(context).hasNotFailed());
-    assertThat(output).contains("Impatient.run: its waitTime '5' is in milliseconds. Write 5s");
-  }
-
-  @Test
-  void maxHoldWithoutUnit_ofAnySize_isLogged(CapturedOutput output) {
-    application()
-        .withPropertyValues("holdfast.lock.max-hold=3600")
-        .run(
-            context ->
-                assertThat(context.getBean(LockProperties.class).maxHold()).hasMillis(3_600));
-    assertThat(output).contains("holdfast.lock.max-hold=3600 is in milliseconds. Write 3600s");
-  }
-
-  @Test
-  void maxHoldWithoutUnit_ofAnAnnotation_isLogged(CapturedOutput output) {
-    application().withBean(HourInSeconds.class).run(context -> assertThat(context).hasNotFailed());
-    assertThat(output)
-        .contains("HourInSeconds.run: its maxHold '3600' is in milliseconds. Write 3600s")
-        .contains("HourInSeconds.runNightly: its maxHold '7200' is in milliseconds. Write 7200s");
   }
 
   @Test
@@ -121,7 +65,7 @@ class ConfigurationWarningTest extends LockFixture {
   @Test
   void validProperties_logNothing(CapturedOutput output) {
     application()
-        .withPropertyValues("holdfast.lock.wait-time=0", "holdfast.lock.retain=5000")
+        .withPropertyValues("holdfast.lock.wait-time=0", "holdfast.lock.retain=5000ms")
         .run(context -> assertThat(context).hasNotFailed());
     assertThat(output).doesNotContain("PropertyCheck");
   }

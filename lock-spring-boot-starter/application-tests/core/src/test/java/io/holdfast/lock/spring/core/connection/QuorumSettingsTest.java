@@ -115,12 +115,9 @@ class QuorumSettingsTest extends LockFixture {
   }
 
   @Test
-  @ExtendWith(OutputCaptureExtension.class)
-  void map_besideTheApplicationsRedis_causesAWarning(CapturedOutput output) {
+  void map_besideTheApplicationsRedis_isRejected() {
     withRedisOfBoot(withNodes(".first=%s"), redis().port())
-        .run(context -> assertThat(context).hasNotFailed());
-
-    assertThat(output).contains(NODES + " is written as a map, so it has no effect");
+        .run(context -> assertRejected(context, NODES + " is written as a map", "with commas"));
   }
 
   @Test
