@@ -27,9 +27,9 @@
  * the route reports another master                         lost
  * the host name has moved to another master                lost
  * the session is still unresponsive after a minute         lost
+ * the periodic check finds that the server is a replica    lost
  * the connection for messages is closed or ignores PING    incomplete
  * a subscription fails                                     incomplete
- * the periodic check finds that the server is a replica    incomplete
  * no reply within the request timeout, or none to PING     unresponsive
  * </pre>
  *

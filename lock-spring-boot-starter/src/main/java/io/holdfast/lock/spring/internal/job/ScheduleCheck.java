@@ -12,7 +12,7 @@ import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.util.StringValueResolver;
 
-/** Warns of schedules that work on one instance, but not for a job that instances share. */
+/** Finds schedules that work on one instance, but not for a job that instances share. */
 final class ScheduleCheck {
 
   private static final Logger LOG = LoggerFactory.getLogger(DistributedJob.class.getName());
@@ -29,11 +29,11 @@ final class ScheduleCheck {
     for (Scheduled each : job.method().schedules()) {
       Stream<String> samples = Stream.generate(() -> JobSchedule.resolve(each.cron(), values));
       if (samples.limit(SAMPLES).distinct().count() > 1) {
-        LOG.warn(
-            "Job '{}' will run on every instance, because its cron \"{}\" has a different value"
-                + " each time. Replace the random value with one that all instances share",
-            job.name(),
-            each.cron());
+        throw job.method()
+            .invalid(
+                "its cron \"%s\" has a different value each time, so every instance would run the job"
+                    .formatted(each.cron()),
+                "Replace the random value with one that all instances share");
       }
     }
     if (schedules.stream()

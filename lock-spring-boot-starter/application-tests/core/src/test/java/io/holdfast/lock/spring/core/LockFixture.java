@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.holdfast.lock.Lease;
 import io.holdfast.lock.LockClient;
 import io.holdfast.lock.redis.RedisLocks;
+import io.holdfast.lock.spring.LockDeclarationException;
 import io.holdfast.lock.spring.autoconfigure.LockAnnotationAutoConfiguration;
 import io.holdfast.lock.spring.autoconfigure.LockAutoConfiguration;
 import io.holdfast.lock.spring.autoconfigure.LockSetupException;
@@ -175,7 +176,13 @@ public abstract class LockFixture {
     while (!(failure instanceof LockSetupException) && failure.getCause() != null) {
       failure = failure.getCause();
     }
-    assertThat(failure).isInstanceOf(LockSetupException.class).hasMessageContaining(problem);
-    assertThat(((LockSetupException) failure).action()).contains(action);
+    assertThat(failure)
+        .isInstanceOfAny(LockSetupException.class, LockDeclarationException.class)
+        .hasMessageContaining(problem);
+    assertThat(
+            failure instanceof LockSetupException setup
+                ? setup.action()
+                : ((LockDeclarationException) failure).action())
+        .contains(action);
   }
 }

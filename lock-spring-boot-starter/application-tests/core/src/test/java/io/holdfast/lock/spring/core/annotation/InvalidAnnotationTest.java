@@ -214,6 +214,16 @@ class InvalidAnnotationTest extends LockFixture {
     assertRejected(HourInSeconds.class, "maxHold '3600' has no unit", "\"3600s\"");
   }
 
+  static class ControlCharacterInName {
+    @DistributedLock("a\nb")
+    public void work() {}
+  }
+
+  @Test
+  void invalidName() {
+    assertRejected(ControlCharacterInName.class, "name", "Choose another name");
+  }
+
   static class MinBeyondMax {
     @DistributedLock(name = "a", minHold = "2s", maxHold = "1s")
     public void run() {}

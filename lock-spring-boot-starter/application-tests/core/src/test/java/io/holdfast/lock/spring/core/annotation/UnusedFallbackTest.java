@@ -8,18 +8,12 @@ import io.holdfast.lock.spring.OnFailure;
 import io.holdfast.lock.spring.core.LockFixture;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.springframework.boot.test.system.CapturedOutput;
-import org.springframework.boot.test.system.OutputCaptureExtension;
 
 /** A fallback or handler that no failure policy selects. */
-@ExtendWith(OutputCaptureExtension.class)
 @Tag("ci")
 class UnusedFallbackTest extends LockFixture {
-
-  private static final String WARNING = "is never called";
 
   interface Handler extends LockFailureHandler {}
 
@@ -48,16 +42,14 @@ class UnusedFallbackTest extends LockFixture {
 
   @ParameterizedTest
   @ValueSource(classes = {WithFallback.class, WithHandler.class})
-  void withoutThePolicy_causesOneWarning(Class<?> bean, CapturedOutput log) {
-    application().withBean(bean).run(context -> assertThat(context).hasNotFailed());
-
-    assertThat(log).containsOnlyOnce(WARNING).contains(bean.getName());
+  void withoutThePolicy_failsTheStart(Class<?> bean) {
+    application()
+        .withBean(bean)
+        .run(context -> assertRejected(context, "is never called", "OnFailure.FALLBACK"));
   }
 
   @Test
-  void withEitherPolicy_causesNoWarning(CapturedOutput log) {
+  void withEitherPolicy_isAccepted() {
     application().withBean(Used.class).run(context -> assertThat(context).hasNotFailed());
-
-    assertThat(log).doesNotContain(WARNING);
   }
 }

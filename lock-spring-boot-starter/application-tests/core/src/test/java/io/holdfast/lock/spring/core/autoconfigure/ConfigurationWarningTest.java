@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.holdfast.lock.LockClient;
 import io.holdfast.lock.spring.DistributedLock;
 import io.holdfast.lock.spring.core.LockFixture;
-import jakarta.annotation.PostConstruct;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -25,20 +24,6 @@ class ConfigurationWarningTest extends LockFixture {
 
     @DistributedLock(name = "impatient", waitTime = "5ms")
     public void run() {}
-  }
-
-  /** Is called before its bean has a proxy. */
-  static class Initialized {
-
-    @PostConstruct
-    @DistributedLock("init")
-    public void init() {}
-  }
-
-  @Test
-  void lockedInitializationMethod_isLogged(CapturedOutput output) {
-    application().withBean(Initialized.class).run(context -> assertThat(context).hasNotFailed());
-    assertThat(output).contains("Initialized.init: Spring calls it without the lock");
   }
 
   @Test

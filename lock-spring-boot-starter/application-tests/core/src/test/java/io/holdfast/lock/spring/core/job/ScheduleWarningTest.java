@@ -26,7 +26,7 @@ import org.springframework.context.event.EventListener;
 import org.springframework.scheduling.annotation.EnableScheduling;
 import org.springframework.scheduling.annotation.Scheduled;
 
-/** Schedules that work on one instance, but not for a job, cause one warning at startup. */
+/** Schedules that work on one instance, but not for a job, cause one warning or fail the start. */
 @ExtendWith(OutputCaptureExtension.class)
 @Tag("ci")
 class ScheduleWarningTest extends LockFixture {
@@ -38,22 +38,28 @@ class ScheduleWarningTest extends LockFixture {
   @Scheduled(cron = "0 ${random.int[0,59]} 3 1 1 *")
   @interface Yearly {}
 
-  static class RandomTimes {
+  static class Direct {
     @Scheduled(cron = "0 ${random.int[0,59]} 3 1 1 *")
-    @DistributedJob("direct")
-    public void direct() {}
+    @DistributedJob("random")
+    public void run() {}
+  }
 
+  static class FromProperty {
     @Scheduled(cron = "${random-cron}")
-    @DistributedJob("property")
-    public void property() {}
+    @DistributedJob("random")
+    public void run() {}
+  }
 
+  static class FromExpression {
     @Scheduled(cron = "0 #{new java.util.Random().nextInt(60)} 3 1 1 *")
-    @DistributedJob("expression")
-    public void expression() {}
+    @DistributedJob("random")
+    public void run() {}
+  }
 
+  static class Composed {
     @Yearly
-    @DistributedJob("composed")
-    public void composed() {}
+    @DistributedJob("random")
+    public void run() {}
   }
 
   static class Once {
@@ -121,12 +127,8 @@ class ScheduleWarningTest extends LockFixture {
   private static List<String> lines;
 
   private static ApplicationContextRunner scheduling() {
-    return application().withUserConfiguration(Scheduling.class);
-  }
-
-  @BeforeAll
-  static void start(CapturedOutput log) {
-    scheduling()
+    return application()
+        .withUserConfiguration(Scheduling.class)
         .withInitializer(
             context -> RandomValuePropertySource.addToEnvironment(context.getEnvironment()))
         .withPropertyValues(
@@ -134,8 +136,12 @@ class ScheduleWarningTest extends LockFixture {
             "random-cron=0 ${minute} 3 1 1 *",
             "minute=${random.int[0,59]}",
             "fixed-cron=0 17 3 1 1 *",
-            "never=" + Long.MAX_VALUE)
-        .withBean(RandomTimes.class)
+            "never=" + Long.MAX_VALUE);
+  }
+
+  @BeforeAll
+  static void start(CapturedOutput log) {
+    scheduling()
         .withBean(Once.class)
         .withBean(Right.class)
         .withBean(AtEachStart.class)
@@ -148,9 +154,14 @@ class ScheduleWarningTest extends LockFixture {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"direct", "property", "expression", "composed"})
-  void randomCron_causesOneWarning(String job) {
-    assertThat(warningsOf(job)).singleElement().asString().contains("will run on every instance");
+  @ValueSource(classes = {Direct.class, FromProperty.class, FromExpression.class, Composed.class})
+  void randomCron_failsTheStart(Class<?> job) {
+    scheduling()
+        .withBean(job)
+        .run(
+            context ->
+                assertRejected(
+                    context, "every instance would run the job", "Replace the random value"));
   }
 
   @ParameterizedTest

@@ -4,96 +4,120 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.lock.spring.DistributedLock;
 import io.holdfast.lock.spring.core.LockFixture;
+import jakarta.annotation.PostConstruct;
 import jakarta.annotation.PreDestroy;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.beans.factory.DisposableBean;
 import org.springframework.beans.factory.InitializingBean;
-import org.springframework.boot.test.system.CapturedOutput;
-import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.annotation.Bean;
-import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Scope;
 
 /** Locked methods that Spring calls on the bean itself, without its proxy. */
-@ExtendWith(OutputCaptureExtension.class)
 @Tag("ci")
 class LifecycleCallbackTest extends LockFixture {
 
-  /** Has a method for each way to declare a callback. */
-  static class Cache implements InitializingBean, DisposableBean {
+  static class Constructed {
+    @PostConstruct
+    @DistributedLock("cache")
+    public void load() {}
+  }
 
+  static class Initializing implements InitializingBean {
     @Override
     @DistributedLock("cache")
     public void afterPropertiesSet() {}
+  }
 
-    @Override
-    @DistributedLock("cache")
-    public void destroy() {}
-
+  static class Destroyed {
     @PreDestroy
     @DistributedLock("cache")
     public void save() {}
+  }
 
+  static class Disposable implements DisposableBean {
+    @Override
     @DistributedLock("cache")
-    public void load() {}
-
-    @DistributedLock("cache")
-    public void unload() {}
-
-    @DistributedLock("cache")
-    public void refresh() {}
+    public void destroy() {}
   }
 
   /** Is closed by Spring, because it can be. */
   static class Connection implements AutoCloseable {
-
     @Override
     @DistributedLock("connection")
     public void close() {}
   }
 
+  static class Cache {
+    @DistributedLock("cache")
+    public void shutdown() {}
+  }
+
+  static class InitMethod {
+    @Bean(initMethod = "shutdown", destroyMethod = "")
+    Cache cache() {
+      return new Cache();
+    }
+  }
+
+  static class DestroyMethod {
+    @Bean(destroyMethod = "shutdown")
+    Cache cache() {
+      return new Cache();
+    }
+  }
+
+  static class InferredDestroyMethod {
+    @Bean
+    Cache cache() {
+      return new Cache();
+    }
+  }
+
   /** A lock for all methods is not meant for the callbacks. */
   @DistributedLock("all")
   static class Whole implements InitializingBean {
-
     @Override
     public void afterPropertiesSet() {}
   }
 
-  @Configuration(proxyBeanMethods = false)
-  static class Beans {
-
-    @Bean(initMethod = "load", destroyMethod = "unload")
-    Cache cache() {
-      return new Cache();
-    }
-
-    @Bean
+  static class NeverClosed {
+    @Bean(destroyMethod = "")
     Connection connection() {
       return new Connection();
     }
 
     @Bean
-    Whole whole() {
-      return new Whole();
+    @Scope("prototype")
+    Connection prototype() {
+      return new Connection();
     }
   }
 
-  @Test
-  void callbacksWithALock_areLogged(CapturedOutput output) {
+  @ParameterizedTest
+  @ValueSource(
+      classes = {
+        Constructed.class,
+        Initializing.class,
+        Destroyed.class,
+        Disposable.class,
+        Connection.class,
+        InitMethod.class,
+        DestroyMethod.class,
+        InferredDestroyMethod.class
+      })
+  void callbackWithALock_failsTheStart(Class<?> bean) {
     application()
-        .withUserConfiguration(Beans.class)
-        .run(context -> assertThat(context).hasNotFailed());
+        .withUserConfiguration(bean)
+        .run(
+            context ->
+                assertRejected(context, "Spring calls it without the lock", "@EventListener"));
+  }
 
-    assertThat(output)
-        .contains("Cache.afterPropertiesSet: Spring calls it without the lock")
-        .contains("Cache.load: Spring calls it without the lock")
-        .contains("Cache.save: Spring calls it without the lock")
-        .contains("Cache.destroy: Spring calls it without the lock")
-        .contains("Cache.unload: Spring calls it without the lock")
-        .contains("Connection.close: Spring calls it without the lock")
-        .doesNotContain("Cache.refresh")
-        .doesNotContain("Whole");
+  @ParameterizedTest
+  @ValueSource(classes = {Whole.class, NeverClosed.class})
+  void methodThatIsNoLockedCallback_isAccepted(Class<?> bean) {
+    application().withUserConfiguration(bean).run(context -> assertThat(context).hasNotFailed());
   }
 }
