@@ -27,6 +27,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.beans.factory.annotation.Qualifier;
+import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.logging.LogLevel;
 import org.springframework.boot.logging.LoggingSystem;
@@ -39,13 +40,16 @@ import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Lazy;
 import org.springframework.context.annotation.Primary;
 import org.springframework.context.annotation.Scope;
+import org.springframework.core.PriorityOrdered;
 import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
 import org.springframework.jdbc.datasource.lookup.AbstractRoutingDataSource;
 import org.springframework.jdbc.support.JdbcTransactionManager;
 import org.springframework.scheduling.annotation.Async;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.TransactionDefinition;
+import org.springframework.transaction.annotation.Transactional;
 import org.springframework.transaction.support.AbstractPlatformTransactionManager;
 import org.springframework.transaction.support.DefaultTransactionStatus;
 
@@ -160,6 +164,54 @@ class FencingStartTest {
               assertThat(refusal.problem()).contains(problem);
               assertThat(refusal.action()).contains(action);
             });
+  }
+
+  static class FencedTransaction {
+    @DistributedLock(name = "books", fenced = true)
+    @Transactional
+    public void work() {}
+  }
+
+  static class EarlyArchive {
+
+    @Bean
+    static DataSource archive() {
+      return new DriverManagerDataSource("jdbc:h2:mem:archive");
+    }
+
+    @Bean
+    static Early early(@Qualifier("archive") DataSource unused) {
+      return new Early();
+    }
+
+    @Bean
+    @Primary
+    DataSource books() {
+      return new DriverManagerDataSource("jdbc:h2:mem:early-books;DB_CLOSE_DELAY=-1");
+    }
+
+    @Bean
+    JdbcTransactionManager transactions(DataSource books) {
+      return new JdbcTransactionManager(books);
+    }
+
+    /** Is created before all other post-processors. */
+    static class Early implements BeanPostProcessor, PriorityOrdered {
+      @Override
+      public int getOrder() {
+        return HIGHEST_PRECEDENCE;
+      }
+    }
+  }
+
+  @Test
+  void otherDataSource_thatAPostProcessorCreatesEarly_failsTheStart() {
+    application(FencedTransaction.class)
+        .withUserConfiguration(EarlyArchive.class)
+        .withPropertyValues("holdfast.lock.fencing.initialize-schema=always")
+        .run(
+            context ->
+                assertRefused(context, "'archive' was created before fencing", "ObjectProvider"));
   }
 
   @Test
@@ -285,7 +337,7 @@ class FencingStartTest {
   }
 
   @Test
-  void applicationWithoutTheAutoConfiguration_isReported(CapturedOutput output) {
+  void applicationWithoutTheAutoConfiguration_failsToStart() {
     new ApplicationContextRunner()
         .withPropertyValues(
             "holdfast.lock.embedded=true",
@@ -295,9 +347,12 @@ class FencingStartTest {
             AutoConfigurations.of(
                 LockAutoConfiguration.class, LockAnnotationAutoConfiguration.class))
         .withBean(Fenced.class)
-        .run(context -> context.getBean(Fenced.class).work());
-
-    assertThat(output).contains("Fenced.work is fenced, but FencingAutoConfiguration is not");
+        .run(
+            context ->
+                assertThat(context)
+                    .getFailure()
+                    .hasStackTraceContaining(
+                        "Fenced.work: it is fenced, but FencingAutoConfiguration is not"));
   }
 
   /** Spring reads the nested classes of a configuration only if it is a component. */
