@@ -41,6 +41,7 @@ class Libraries {
         "--holdfast.lock.mistakes=fail",
         "--holdfast.lock.redis.request-timeout=10s",
         "--holdfast.lock.redis.connect-timeout=60s",
+        "--holdfast.lock.key-prefix=holdfast",
         "--holdfast.lock.redis.uri=redis://" + redis.address(),
         "--spring.task.scheduling.pool.size=6",
         "--spring.main.banner-mode=off");

@@ -79,9 +79,14 @@ class SpringWithoutBootIT {
   private void start(Class<?>... classes) {
     Map<String, Object> properties =
         Map.of(
-            "holdfast.lock.redis.uri", redis.uri(),
-            "holdfast.lock.redis.request-timeout", "10s",
-            "holdfast.lock.redis.connect-timeout", "1m");
+            "holdfast.lock.key-prefix",
+            "holdfast",
+            "holdfast.lock.redis.uri",
+            redis.uri(),
+            "holdfast.lock.redis.request-timeout",
+            "10s",
+            "holdfast.lock.redis.connect-timeout",
+            "1m");
     context
         .getEnvironment()
         .getPropertySources()

@@ -91,6 +91,7 @@ class JobApplicationTest {
             .initializers(context -> context.getBeanFactory().registerSingleton("work", work))
             .properties(
                 "spring.main.banner-mode=off",
+                "holdfast.lock.key-prefix=holdfast",
                 "holdfast.lock.redis.uri=" + redis.uri(),
                 "holdfast.lock.redis.request-timeout=30s",
                 "holdfast.lock.redis.connect-timeout=2m",

@@ -9,6 +9,8 @@ import io.holdfast.lock.spring.LockDeclarationException;
 import io.holdfast.lock.spring.autoconfigure.LockAnnotationAutoConfiguration;
 import io.holdfast.lock.spring.autoconfigure.LockAutoConfiguration;
 import io.holdfast.lock.spring.autoconfigure.LockSetupException;
+import io.holdfast.lock.spring.internal.call.FencedCall;
+import io.holdfast.lock.spring.internal.call.FencedCalls;
 import io.holdfast.server.embedded.InMemoryRedis;
 import java.time.Duration;
 import java.util.Optional;
@@ -94,11 +96,22 @@ public abstract class LockFixture {
 
   /** Returns an application without an address of Redis. */
   public static ApplicationContextRunner bare() {
+    return withoutKeyPrefix().withPropertyValues("holdfast.lock.key-prefix=holdfast");
+  }
+
+  /** Returns an application without an address of Redis and without a key prefix. */
+  public static ApplicationContextRunner withoutKeyPrefix() {
     return new ApplicationContextRunner()
         .withPropertyValues(longTimeouts())
         .withConfiguration(
             AutoConfigurations.of(
                 LockAutoConfiguration.class, LockAnnotationAutoConfiguration.class));
+  }
+
+  /** Stands in for the auto-configuration of fencing, in an application without a database. */
+  public static class NoDatabases implements FencedCalls.Databases {
+    @Override
+    public void verify(FencedCall call) {}
   }
 
   /** Adds Spring Boot's own configuration of a Redis on this machine. */

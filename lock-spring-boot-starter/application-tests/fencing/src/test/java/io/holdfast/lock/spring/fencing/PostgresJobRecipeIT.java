@@ -168,6 +168,7 @@ class PostgresJobRecipeIT {
       TestPropertyValues.of(
               "hour=" + scheduled.atOffset(ZoneOffset.UTC).getHour(),
               "catch-up=" + catchUp,
+              "holdfast.lock.key-prefix=holdfast",
               "holdfast.lock.owner=" + owner,
               "holdfast.lock.redis.uri=" + redis.uri(),
               "holdfast.lock.redis.request-timeout=30s",

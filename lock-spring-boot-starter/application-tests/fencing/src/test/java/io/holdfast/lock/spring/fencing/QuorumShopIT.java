@@ -218,6 +218,7 @@ class QuorumShopIT {
     AnnotationConfigApplicationContext context = new AnnotationConfigApplicationContext();
     TestPropertyValues.of(
             "holdfast.lock.owner=" + owner,
+            "holdfast.lock.key-prefix=holdfast",
             "holdfast.lock.redlock.nodes="
                 + String.join(",", masters.stream().map(RealRedis::uri).toList()),
             "holdfast.lock.redlock.connect-timeout=2m",

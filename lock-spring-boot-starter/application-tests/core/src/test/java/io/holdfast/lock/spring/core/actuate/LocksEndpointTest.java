@@ -132,6 +132,7 @@ class LocksEndpointTest extends LockFixture {
             "server.address=127.0.0.1",
             "spring.main.banner-mode=off",
             "spring.application.name=shop",
+            "holdfast.lock.key-prefix=holdfast",
             "spring.autoconfigure.exclude=" + String.join(",", EXCLUDED),
             "holdfast.lock.redis.uri=" + redis().uri(),
             EXPOSED)

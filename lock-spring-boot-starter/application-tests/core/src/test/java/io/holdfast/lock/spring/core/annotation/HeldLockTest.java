@@ -108,6 +108,7 @@ class HeldLockTest extends LockFixture {
   @Test
   void fencedReadLock_failsAtStartup() {
     application()
+        .withBean(NoDatabases.class)
         .withBean(FencedReader.class)
         .run(
             context ->
@@ -128,6 +129,7 @@ class HeldLockTest extends LockFixture {
   @Test
   void currentToken_inAnEventListener_isAvailable() {
     application()
+        .withBean(NoDatabases.class)
         .withBean(Accounts.class)
         .run(
             context -> {
@@ -146,6 +148,7 @@ class HeldLockTest extends LockFixture {
 
   private static void run(Consumer<Accounts> test) {
     application()
+        .withBean(NoDatabases.class)
         .withBean(Accounts.class)
         .run(context -> test.accept(context.getBean(Accounts.class)));
   }

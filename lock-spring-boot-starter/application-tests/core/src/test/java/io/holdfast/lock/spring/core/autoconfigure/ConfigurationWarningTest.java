@@ -85,23 +85,6 @@ class ConfigurationWarningTest extends LockFixture {
   }
 
   @Test
-  void defaultKeyPrefix_isLoggedOnce(CapturedOutput output) {
-    logInfo(() -> application().run(context -> assertThat(context).hasNotFailed()));
-    assertThat(output.getOut().split("To separate this application, set holdfast.lock.key-prefix"))
-        .hasSize(2);
-  }
-
-  @Test
-  void ownKeyPrefix_isNotLogged(CapturedOutput output) {
-    logInfo(
-        () ->
-            application()
-                .withPropertyValues("holdfast.lock.key-prefix=holdfast")
-                .run(context -> assertThat(context).hasNotFailed()));
-    assertThat(output).doesNotContain("key-prefix");
-  }
-
-  @Test
   void numberOfLockedMethods_isLogged(CapturedOutput output) {
     logInfo(
         () ->

@@ -158,7 +158,8 @@ class SwitchTest extends LockFixture {
         new ApplicationContextRunner()
             .withConfiguration(AutoConfigurations.of(LockAutoConfiguration.class))
             .withPropertyValues(longTimeouts())
-            .withPropertyValues("holdfast.lock.redis.uri=" + redis().uri());
+            .withPropertyValues("holdfast.lock.redis.uri=" + redis().uri())
+            .withConfiguration(AutoConfigurations.of(LockAnnotationAutoConfiguration.class));
 
     with(application, name, "${absent}").run(context -> assertThat(context).hasNotFailed());
   }

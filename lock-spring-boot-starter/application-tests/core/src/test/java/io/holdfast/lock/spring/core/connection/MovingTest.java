@@ -198,13 +198,13 @@ class MovingTest extends LockFixture {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"key-prefix=shop", "redis.uri=redis://old", "redis.url=redis://old"})
+  @ValueSource(strings = {"key-prefix=shop", "redis.uri=redis://old"})
   void embeddedServer_ignoresAnIncompletePreviousSide(String property) {
     from(PREVIOUS + property, "holdfast.lock.embedded=true").run(MovingTest::assertDoesNotMove);
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"key-prefix=shop", "redis.url=redis://old"})
+  @ValueSource(strings = {"key-prefix=shop", "redis.uri=redis://old"})
   void noOpLocks_ignoreAnIncompletePreviousSide(String property) {
     new ApplicationContextRunner()
         .withUserConfiguration(NoOpLocks.class)
@@ -233,29 +233,17 @@ class MovingTest extends LockFixture {
   }
 
   @Test
-  void emptyVariables_endTheMove_alsoBesideAMisspeltTimeout() {
+  void emptyVariables_endTheMove() {
     withVariables(
-            toNewServer(OLD_PREFIX, oldUri(), PREVIOUS + "redis.timeout=1s"),
+            toNewServer(OLD_PREFIX, oldUri(), PREVIOUS + "redis.request-timeout=1s"),
             Map.of("HOLDFAST_LOCK_PREVIOUS_KEYPREFIX", "", "HOLDFAST_LOCK_PREVIOUS_REDIS_URI", ""))
         .run(MovingTest::assertDoesNotMove);
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"=", ".redis.url=", ".redis.url=${OLD_REDIS:}", "ly=redis://old"})
-  void unknownProperty_thatIsEmptyOrNotOfAMove_isAccepted(String rest) {
+  @ValueSource(strings = {"=", ".redis.url=", ".redis.url=${OLD_REDIS:}"})
+  void unknownProperty_thatIsEmpty_isAccepted(String rest) {
     toNewServer("holdfast.lock.previous" + rest).run(MovingTest::assertDoesNotMove);
-  }
-
-  @ParameterizedTest
-  @ValueSource(strings = {"previous", "previous.enabled"})
-  void unknownProperty_thatIsFalse_isAccepted(String name) {
-    toNewServer("holdfast.lock." + name + "=false").run(MovingTest::assertDoesNotMove);
-  }
-
-  @ParameterizedTest
-  @ValueSource(strings = {"redis.password", "redis.username", "redis.timeout", "redis.ssl.enabled"})
-  void unknownProperty_thatSaysOnlyHowToConnect_isAccepted(String name) {
-    toNewServer(PREVIOUS + name + "=true").run(MovingTest::assertDoesNotMove);
   }
 
   @Test
@@ -324,11 +312,17 @@ class MovingTest extends LockFixture {
   @Test
   void previousMastersAsAMap_areRefused() {
     toNewServer(PREVIOUS + "redlock.nodes.a=redis://old")
-        .run(context -> assertRefusedFor(context, "previous.redlock.nodes.<name>"));
+        .run(
+            context ->
+                assertRejected(
+                    context, PREVIOUS + "redlock.nodes is written as a map", "with commas"));
   }
 
   private static void assertRefusedFor(AssertableApplicationContext context, String name) {
-    assertRejected(context, "no property holdfast.lock." + name + ",", PREVIOUS + "redis.uri");
+    assertRejected(
+        context,
+        "no property holdfast.lock." + name + " ",
+        name.endsWith(".url") ? PREVIOUS + "redis.uri" : "docs/options.md");
   }
 
   @Test

@@ -10,6 +10,7 @@ import io.holdfast.lock.LockClient;
 import io.holdfast.lock.LockTimeoutException;
 import io.holdfast.lock.LockUnavailableException;
 import io.holdfast.lock.spring.DistributedJob;
+import io.holdfast.lock.spring.core.LockFixture;
 import io.holdfast.lock.spring.coroutines.SuspendingJob;
 import io.holdfast.lock.spring.internal.call.FencedCalls;
 import io.holdfast.lock.spring.internal.job.JobReport;
@@ -172,7 +173,10 @@ class DistributedJobTest extends VirtualJobs {
 
   @Test
   void fencedRun_offersItsLeaseToTheDatabase() {
-    start(Cron.class, "holdfast.lock.fenced=true");
+    start(
+        List.of(Cron.class, LockFixture.NoDatabases.class),
+        Duration.ZERO,
+        "holdfast.lock.fenced=true");
     List<Lease> fenced = new ArrayList<>();
     work.once(() -> fenced.addAll(FencedCalls.leases()));
 

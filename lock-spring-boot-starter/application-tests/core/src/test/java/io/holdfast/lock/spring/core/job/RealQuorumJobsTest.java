@@ -104,6 +104,7 @@ class RealQuorumJobsTest {
             "holdfast.lock.redlock.nodes="
                 + String.join(",", masters.stream().map(RealRedis::uri).toList()),
             "holdfast.lock.redlock.connect-timeout=2m",
+            "holdfast.lock.key-prefix=holdfast",
             "holdfast.lock.lease-time=9s",
             "holdfast.lock.shutdown.wait-for-holders=1s")
         .applyTo(context);

@@ -181,6 +181,7 @@ abstract class VirtualJobs {
     TestPropertyValues.of(LockFixture.longTimeouts())
         .and(address())
         .and(
+            "holdfast.lock.key-prefix=holdfast",
             "holdfast.lock.owner=instance-" + instances.size(),
             "holdfast.lock.lease-time=12h") // Outlasts the jumps of the server's clock.
         .and(properties)

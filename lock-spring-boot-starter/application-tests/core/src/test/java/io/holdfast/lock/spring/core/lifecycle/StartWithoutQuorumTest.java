@@ -72,7 +72,9 @@ class StartWithoutQuorumTest {
         .withBean(Shop.class)
         .withPropertyValues(LockFixture.longTimeouts())
         .withPropertyValues(
-            "holdfast.lock.redlock.nodes=" + nodes, "holdfast.lock.redlock.delayed-restart=no-node")
+            "holdfast.lock.key-prefix=holdfast",
+            "holdfast.lock.redlock.nodes=" + nodes,
+            "holdfast.lock.redlock.delayed-restart=no-node")
         .withPropertyValues(properties);
   }
 

@@ -69,6 +69,7 @@ class StartupMistakesTest extends LockFixture {
   private static ApplicationContextRunner with(String policy, Class<?>... beans) {
     return application()
         .withUserConfiguration(beans)
+        .withBean(NoDatabases.class)
         .withPropertyValues("holdfast.lock.mistakes=" + policy);
   }
 
@@ -178,14 +179,13 @@ class StartupMistakesTest extends LockFixture {
     "holdfast.locks.keyPrefix, key-prefix",
     "spring.holdfast.lock.max-hold, max-hold"
   })
-  void wrongPrefix_isAPlainWarning(String wrong, String meant, CapturedOutput output) {
-    assertStarts(
-        bare()
-            .withPropertyValues(
-                "holdfast.lock.embedded=true", "holdfast.lock.mistakes=fail", wrong + "=secret"));
+  void wrongPrefix_failsTheStart(String wrong, String meant, CapturedOutput output) {
+    withoutKeyPrefix()
+        .withPropertyValues("holdfast.lock.embedded=true", wrong + "=secret")
+        .run(
+            context ->
+                assertRejected(context, "There is no property", "Write holdfast.lock." + meant));
 
-    assertThat(output)
-        .containsOnlyOnce("no effect. Write holdfast.lock." + meant)
-        .doesNotContain("secret");
+    assertThat(output).doesNotContain("secret");
   }
 }
