@@ -45,14 +45,19 @@ public final class UnlockedWork {
   }
 
   /**
-   * Returns a consumer that warns of keys that probably name the wrong locks. It builds the message
-   * only once for each method and kind, because every call with such a key is reported.
+   * Returns a consumer that reports keys that name the wrong locks. Once a method and kind have
+   * passed, it builds no further message, because every call with such a key is reported.
    */
-  public static Consumer<SuspectKey> suspectKeyWarning(Supplier<Mistakes> mistakes) {
-    Set<Map.Entry<LockedMethod, SuspectKey.Kind>> warned = ConcurrentHashMap.newKeySet();
+  public static Consumer<SuspectKey> suspectKeyCheck(Supplier<Mistakes> mistakes) {
+    Set<Map.Entry<LockedMethod, SuspectKey.Kind>> passed = ConcurrentHashMap.newKeySet();
     return key -> {
-      if (warned.add(Map.entry(key.method(), key.kind()))) {
-        mistakes.get().warn(findingOf(key));
+      var place = Map.entry(key.method(), key.kind());
+      if (!passed.contains(place)) {
+        // A boxed value class is only wrong if another method locks the same value unboxed.
+        mistakes
+            .get()
+            .report(findingOf(key).refusableIf(key.kind() != SuspectKey.Kind.VALUE_CLASS));
+        passed.add(place);
       }
     };
   }

@@ -14,11 +14,11 @@ import org.springframework.util.ClassUtils;
 class UnlockedWorkTest {
 
   @Test
-  void suspectKeyWarning_forRepeatedCalls_createsOneFindingForEachMethod() {
+  void suspectKeyCheck_forRepeatedCalls_createsOneFindingForEachMethod() {
     Mistakes mistakes = new Mistakes(MistakePolicy.WARN, List.of());
     AtomicInteger reports = new AtomicInteger();
     Consumer<SuspectKey> warning =
-        UnlockedWork.suspectKeyWarning(
+        UnlockedWork.suspectKeyCheck(
             () -> {
               reports.incrementAndGet();
               return mistakes;

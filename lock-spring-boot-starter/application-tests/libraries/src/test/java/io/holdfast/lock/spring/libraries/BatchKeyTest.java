@@ -1,6 +1,7 @@
 package io.holdfast.lock.spring.libraries;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.holdfast.lock.spring.DistributedLock;
 import io.holdfast.lock.spring.core.LockFixture;
@@ -17,7 +18,7 @@ import org.springframework.data.domain.PageImpl;
 import reactor.core.publisher.Mono;
 import tools.jackson.databind.node.JsonNodeFactory;
 
-/** A chunk or a page in a key causes a warning, and keeps the lock name of its whole text. */
+/** A chunk or a page in a key fails the call, because its whole text would name one lock. */
 @ExtendWith(OutputCaptureExtension.class)
 class BatchKeyTest extends LockFixture {
 
@@ -60,30 +61,29 @@ class BatchKeyTest extends LockFixture {
   }
 
   @Test
-  void chunk_causesOneWarningAndKeepsItsLockName(CapturedOutput log) {
+  void chunk_failsTheCall() {
     run(
-        service -> {
-          assertThat(service.whole(chunk, "a:" + chunk)).isTrue();
-          assertThat(service.whole(chunk, "a:1")).isFalse();
-        });
-
-    assertThat(log.getAll())
-        .containsOnlyOnce("Service.whole is a Chunk, " + WARNING)
-        .contains("as in #{#chunk.items} or #{#chunk.items.![id]}");
+        service ->
+            assertThatThrownBy(() -> service.whole(chunk, "a:1"))
+                .hasMessageContainingAll(
+                    "Service.whole is a Chunk, " + WARNING,
+                    "as in #{#chunk.items} or #{#chunk.items.![id]}"));
   }
 
   @Test
-  void page_causesAWarningAndKeepsItsLockName(CapturedOutput log) {
-    run(service -> assertThat(service.whole(page, "a:" + page)).isTrue());
-
-    assertThat(log.getAll()).containsOnlyOnce("Service.whole is a PageImpl, " + WARNING);
+  void page_failsTheCall() {
+    run(
+        service ->
+            assertThatThrownBy(() -> service.whole(page, "a:1"))
+                .hasMessageContaining("Service.whole is a PageImpl, " + WARNING));
   }
 
   @Test
-  void pageInAnExpressionOfAReactiveMethod_causesAWarning(CapturedOutput log) {
-    run(service -> assertThat(service.reactive(new Request(page)).block()).isEqualTo("done"));
-
-    assertThat(log.getAll()).containsOnlyOnce(WARNING).contains("as in #{#request.page.content}");
+  void pageInAnExpressionOfAReactiveMethod_failsTheCall() {
+    run(
+        service ->
+            assertThatThrownBy(() -> service.reactive(new Request(page)).block())
+                .hasMessageContainingAll(WARNING, "as in #{#request.page.content}"));
   }
 
   @Test

@@ -1,6 +1,7 @@
 package io.holdfast.lock.spring.core.key;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.holdfast.lock.spring.DistributedLock;
 import io.holdfast.lock.spring.HeldLock;
@@ -21,7 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 
-/** A boxed value class or a byte array in a key causes a warning, and keeps its lock names. */
+/** A boxed value class in a key causes a warning, and a byte array fails the call. */
 @ExtendWith(OutputCaptureExtension.class)
 @Tag("ci")
 class SuspectKeyTest extends LockFixture {
@@ -91,12 +92,25 @@ class SuspectKeyTest extends LockFixture {
 
   @ParameterizedTest
   @MethodSource("arrays")
-  void array_causesOneWarningAndKeepsItsLockNames(Object id, CapturedOutput log) {
+  void array_failsEachCall(Object id) {
     twice(
         Messages.class,
-        bean -> assertThat(bean.plain(id)).containsExactly("message:1", "message:2"));
+        bean ->
+            assertThatThrownBy(() -> bean.plain(id))
+                .hasMessageContainingAll("array-as-key:", "#{#digest(#id)}"));
+  }
 
-    assertThat(log.getAll()).containsOnlyOnce(WARNING).contains("array-as-key:", "#{#digest(#id)}");
+  @Test
+  void array_thatIsAccepted_keepsItsLockNames() {
+    application()
+        .withBean(Messages.class)
+        .withPropertyValues(
+            "holdfast.lock.mistakes=fail",
+            "holdfast.lock.accepted-mistakes=array-as-key:" + Messages.class.getName() + ".plain")
+        .run(
+            context ->
+                assertThat(context.getBean(Messages.class).plain(new byte[] {1, 2}))
+                    .containsExactly("message:1", "message:2"));
   }
 
   @ParameterizedTest
