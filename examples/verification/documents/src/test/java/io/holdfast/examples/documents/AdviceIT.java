@@ -1,7 +1,6 @@
 package io.holdfast.examples.documents;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.holdfast.lock.LeaderElection;
 import io.holdfast.lock.LeaderElection.Candidacy;
@@ -152,8 +151,8 @@ class AdviceIT {
               context -> {
                 assertThat(context.getBean(Poller.class).started).succeedsWithin(BUSY);
                 LockOptions fresh = LockOptions.builder().group("election").build();
-                assertThatThrownBy(() -> context.getBean(LockClient.class).election("other", fresh))
-                    .hasMessageContaining("longestLeaseTime");
+                assertThat(context.getBean(LockClient.class).election("other", fresh).leader())
+                    .isEmpty();
               });
     }
   }
@@ -205,7 +204,7 @@ class AdviceIT {
   }
 
   @Test
-  void defaultMaxHold_endsATermButNoLeaseWithItsOwnOptions() {
+  void defaultMaxHold_endsATermButNoLeaseWithAMaxHoldOfZero() {
     application
         .withPropertyValues("holdfast.lock.max-hold=1s")
         .run(
@@ -213,7 +212,9 @@ class AdviceIT {
               LockClient locks = context.getBean(LockClient.class);
               CompletableFuture<LeaseLostException> lost = new CompletableFuture<>();
               try (Lease own =
-                  locks.lock("own", LockOptions.builder().waitTime(BUSY).build()).acquire()) {
+                  locks
+                      .lock("own", LockOptions.builder().maxHold(Duration.ZERO).build())
+                      .acquire()) {
                 locks.election("leader").campaign(term -> term.onLost(lost::complete));
 
                 assertThat(lost.join().reason()).isEqualTo(LossReason.MAX_HOLD_REACHED);
