@@ -2,6 +2,7 @@ package io.holdfast.examples.launch;
 
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Consumer;
 import picocli.CommandLine;
 import picocli.CommandLine.MissingParameterException;
@@ -72,7 +73,8 @@ public final class Options {
       return true;
     }
     for (OptionSpec option : parsed.matchedOptionsSet()) {
-      option.typedValues().forEach(value -> handlers.get(option).accept(value.toString()));
+      Consumer<String> handler = Objects.requireNonNull(handlers.get(option));
+      option.typedValues().forEach(value -> handler.accept(value.toString()));
     }
     return false;
   }
