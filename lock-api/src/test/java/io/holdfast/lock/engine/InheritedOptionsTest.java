@@ -36,9 +36,9 @@ class InheritedOptionsTest {
   @MethodSource("locks")
   void lock_thatSetsOnlyItsWaitTime_hasTheLeaseTimeOfTheClient(
       Function<LockClient, DistributedLock> lock) {
-    Lease lease = acquire(lock.apply(client(options().leaseTime(Duration.ofSeconds(120)))));
+    Lease lease = acquire(lock.apply(client(options().leaseTime(Duration.ofMinutes(2)))));
 
-    assertThat(lease.validity()).isBetween(Duration.ofSeconds(110), Duration.ofSeconds(120));
+    assertThat(lease.validity()).isBetween(Duration.ofSeconds(110), Duration.ofMinutes(2));
   }
 
   @Test
