@@ -7,6 +7,7 @@ import io.holdfast.lock.LeaderElection.Candidacy;
 import io.holdfast.lock.LeaderElection.Candidate;
 import io.holdfast.lock.Lease;
 import io.holdfast.lock.LeaseLostException;
+import io.holdfast.lock.LeaseState;
 import io.holdfast.lock.LockClient;
 import io.holdfast.lock.LockOptions;
 import io.holdfast.lock.LossReason;
@@ -154,9 +155,13 @@ public abstract class CampaignContract extends ContractKit {
     Lease term = awaitTerm(first, 1);
 
     client.close();
+    Recorder second = new Recorder();
+    LockClient other = client();
+    election(other).campaign(second);
+    await().until(() -> !other.admin().localWaiters().isEmpty());
 
-    assertThat(term.isHeld()).isFalse();
-    assertThat(election(client()).leader()).isPresent();
+    assertThat(term.state()).isEqualTo(LeaseState.LOST);
+    assertThat(second.terms).isEmpty();
   }
 
   @Test
