@@ -38,6 +38,9 @@ public final class TimedLease {
 
   private TimedLease(Lease lease) {
     this.lease = lease;
+    if (lease instanceof LeaseHandle handle) {
+      handle.unbind(); // As in those libraries, its loss does not stop the thread's commits.
+    }
   }
 
   /**
