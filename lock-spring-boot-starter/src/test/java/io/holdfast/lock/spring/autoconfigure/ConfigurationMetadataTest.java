@@ -25,6 +25,7 @@ class ConfigurationMetadataTest {
    */
   private static final Set<String> WITHOUT_DEFAULT =
       Set.of(
+          "holdfast.lock.fail-on-loss",
           "holdfast.lock.max-hold",
           "holdfast.lock.max-waiters",
           "holdfast.lock.owner",

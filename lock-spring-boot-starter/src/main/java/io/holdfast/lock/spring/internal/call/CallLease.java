@@ -1,8 +1,6 @@
 package io.holdfast.lock.spring.internal.call;
 
-import io.holdfast.lock.Lease;
 import io.holdfast.lock.LeaseLostException;
-import io.holdfast.lock.LeaseState;
 import io.holdfast.lock.spi.BlockingWait;
 import io.holdfast.lock.spring.FencingToken;
 import io.holdfast.lock.spring.HeldLock;
@@ -11,6 +9,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -104,6 +103,67 @@ public final class CallLease {
 
   public List<SharedLease> leases() {
     return leases;
+  }
+
+  /** Returns whether the other call encloses this one. */
+  boolean isWithin(CallLease other) {
+    return outer != null && (outer == other || outer.isWithin(other));
+  }
+
+  /** Counts the call as running, unless it would overlap. Returns the conflict, or null. */
+  RunningCalls.@Nullable Conflict start() {
+    for (SharedLease shared : leases) {
+      RunningCalls.Conflict conflict =
+          mustNotOverlap(shared) ? shared.running.add(this, namesOf(shared)) : null;
+      if (conflict != null) {
+        stop();
+        return conflict;
+      }
+    }
+    return null;
+  }
+
+  /** Lets other calls use its leases. */
+  void stop() {
+    for (SharedLease shared : leases) {
+      if (mustNotOverlap(shared)) {
+        shared.running.remove(this, namesOf(shared));
+      }
+    }
+  }
+
+  private boolean mustNotOverlap(SharedLease shared) {
+    return mayHaveSiblings(shared) && !operation.allowInTransaction();
+  }
+
+  /** Unless a transaction keeps a lease, only the calls within its first call can find it. */
+  private boolean mayHaveSiblings(SharedLease shared) {
+    return (shared != acquired || shared.policy() != TransactionPolicy.RELEASE)
+        && shared.request().operation().isExclusive();
+  }
+
+  private List<String> namesOf(SharedLease shared) {
+    return leases.size() == 1 ? names : names.stream().filter(shared::has).toList();
+  }
+
+  /** Notes that the caller no longer waits for the call, whose work ends with the future. */
+  void beginClosing(CompletableFuture<?> end) {
+    for (SharedLease shared : leases) {
+      if (mayHaveSiblings(shared)) {
+        shared.running.onClosing(this, end);
+      }
+    }
+  }
+
+  /** Returns the end of a closing call that would overlap with this call; null if there is none. */
+  @Nullable CompletableFuture<?> closingSibling() {
+    for (SharedLease shared : leases) {
+      CompletableFuture<?> end = shared.running.closingBeside(this);
+      if (end != null) {
+        return end;
+      }
+    }
+    return null;
   }
 
   /** Returns the locks that the call needs, in the order of their names. */
@@ -207,6 +267,7 @@ public final class CallLease {
 
   /** Ends the call's use of its leases. Blocks until those without another user are released. */
   public void close() {
+    stop();
     noteSuccess();
     RunEnd end = runEnd;
     try {
@@ -220,6 +281,7 @@ public final class CallLease {
 
   /** Does the same as {@link #close()} without blocking. The stage never fails. */
   CompletionStage<?> closeAsync() {
+    stop();
     noteSuccess();
     RunEnd end = runEnd;
     return end == null
@@ -259,13 +321,9 @@ public final class CallLease {
   /** Returns the loss of one of its leases, or null if none is known. */
   @Nullable LeaseLostException loss() {
     for (SharedLease shared : leases) {
-      Lease lease = shared.lease();
-      if (lease.state() == LeaseState.LOST) {
-        try {
-          lease.ensureHeld();
-        } catch (LeaseLostException lost) {
-          return lost;
-        }
+      LeaseLostException loss = shared.loss();
+      if (loss != null) {
+        return loss;
       }
     }
     return null;

@@ -40,6 +40,11 @@ public record Finding(
     return new Finding(kind, place, line, problem, cure, path, names, isRefusable);
   }
 
+  /** Returns the finding of another kind at the same call site. */
+  Finding as(String otherKind) {
+    return new Finding(otherKind, place, line, problem, cure, path, lockNames, isRefusable);
+  }
+
   Finding refusableIf(boolean condition) {
     return new Finding(kind, place, line, problem, cure, path, lockNames, isRefusable && condition);
   }

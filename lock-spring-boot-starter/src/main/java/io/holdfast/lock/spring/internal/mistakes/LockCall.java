@@ -18,15 +18,12 @@ import org.jspecify.annotations.Nullable;
 record LockCall(CallSite site, List<CallSite> callers, String owner) {
 
   /** Returns the call that this thread is making; null if it is not the application's. */
-  static @Nullable LockCall current() {
+  static @Nullable LockCall in(WritingTransaction transaction) {
     CallSite site = CallStack.lockCaller();
-    return site == null
-        ? null
-        : of(site, Objects.requireNonNullElse(CallStack.transactionOwner(), site.place()));
-  }
-
-  /** Returns the call that this thread is making at a line. */
-  static LockCall of(CallSite site, String owner) {
+    if (site == null) {
+      return null;
+    }
+    String owner = Objects.requireNonNullElse(transaction.owner(), site.place());
     return new LockCall(
         site, owner.equals(site.place()) ? List.of() : CallStack.helperCallers(owner), owner);
   }
@@ -40,7 +37,7 @@ record LockCall(CallSite site, List<CallSite> callers, String owner) {
     return isOfOwner() ? "its transaction" : "the transaction of " + owner;
   }
 
-  Finding finding(String kind, String lockName, String problem, String advice) {
+  Finding finding(String kind, List<String> lockNames, String problem, String advice) {
     String place = isOfOwner() ? owner : site.place() + "@" + owner;
     String calledFrom =
         callers.isEmpty()
@@ -55,7 +52,7 @@ record LockCall(CallSite site, List<CallSite> callers, String owner) {
         problem + calledFrom,
         advice,
         callers.isEmpty() ? place : path(),
-        List.of(lockName),
+        lockNames,
         /* isRefusable= */ true);
   }
 

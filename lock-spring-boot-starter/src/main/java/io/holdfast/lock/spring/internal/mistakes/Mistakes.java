@@ -50,11 +50,13 @@ public final class Mistakes {
     this.accepted = List.copyOf(accepted);
   }
 
-  /** Returns the bean of a context. Without the auto-configuration, a new object that warns. */
+  /**
+   * Returns the bean of a context. Without the auto-configuration, a new object with the defaults.
+   */
   public static Mistakes of(BeanFactory beans) {
     return beans
         .getBeanProvider(Mistakes.class)
-        .getIfAvailable(() -> new Mistakes(MistakePolicy.WARN, List.of()));
+        .getIfAvailable(() -> new Mistakes(MistakePolicy.FAIL, List.of()));
   }
 
   public boolean isEnabled() {
@@ -116,7 +118,7 @@ public final class Mistakes {
   }
 
   /** Logs a finding as {@link #report} does, where nothing can be refused. */
-  void warn(Finding finding) {
+  public void warn(Finding finding) {
     if (counts(finding)
         && findings.size() < MAX_FINDINGS
         && findings.putIfAbsent(finding.key(), finding) == null) {
@@ -125,14 +127,22 @@ public final class Mistakes {
   }
 
   private boolean counts(Finding finding) {
-    return isEnabled()
-        && !accepted.contains(finding.id())
-        && !accepted.contains(finding.placeId())
-        && !acceptsLocks(finding.lockNames());
+    return isEnabled() && !accepts(finding);
+  }
+
+  boolean accepts(Finding finding) {
+    return accepted.contains(finding.id())
+        || accepted.contains(finding.placeId())
+        || acceptsLocks(finding.lockNames());
+  }
+
+  /** Returns the entries of {@code accepted-mistakes}. */
+  List<String> accepted() {
+    return accepted;
   }
 
   /** Returns whether there are names, and each matches an accepted pattern. */
-  boolean acceptsLocks(List<String> names) {
+  public boolean acceptsLocks(List<String> names) {
     return !accepted.isEmpty() && !names.isEmpty() && names.stream().allMatch(this::acceptsLock);
   }
 
@@ -140,13 +150,9 @@ public final class Mistakes {
     return accepted.stream().anyMatch(pattern -> PatternMatchUtils.simpleMatch(pattern, name));
   }
 
-  boolean isFailing() {
-    return policy == MistakePolicy.FAIL;
-  }
-
   /** Returns whether {@link #report} would throw an exception. */
-  boolean refuses(Finding finding) {
-    return isFailing() && finding.isRefusable() && counts(finding);
+  private boolean refuses(Finding finding) {
+    return policy == MistakePolicy.FAIL && finding.isRefusable() && counts(finding);
   }
 
   /** Returns whether {@link #report} would log or throw anything. */
@@ -162,11 +168,8 @@ public final class Mistakes {
     List<String> ids = new ArrayList<>(accepted);
     ids.add(finding.id());
     String doubt =
-        finding.lockNames().isEmpty()
-            ? ""
-            : "Holdfast cannot know whether this lock protects rows or something else, such as a"
-                + " cache. ";
-    return "%s. %s. %sIf it is harmless here, set holdfast.lock.accepted-mistakes=%s"
+        finding.lockNames().isEmpty() ? "" : ", for example because the lock protects no rows";
+    return "%s. %s. If it is harmless here%s, set holdfast.lock.accepted-mistakes=%s"
         .formatted(finding.problem(), finding.cure(), doubt, String.join(",", ids));
   }
 

@@ -44,6 +44,14 @@ final class Getters {
     return ReflectionUtils.getField(field, target) != null;
   }
 
+  /** Returns the value of a field; null if the field cannot be read. */
+  static @Nullable Object field(Object target, String name) {
+    Field field = ReflectionUtils.findField(target.getClass(), name);
+    return field != null && field.trySetAccessible()
+        ? ReflectionUtils.getField(field, target)
+        : null;
+  }
+
   private static @Nullable Object call(Class<?> type, @Nullable Object target, String name) {
     Optional<Method> method =
         METHODS

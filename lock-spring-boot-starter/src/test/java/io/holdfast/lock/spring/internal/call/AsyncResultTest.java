@@ -59,6 +59,9 @@ class AsyncResultTest extends CallFixture {
       return work.flux();
     }
 
+    @DistributedLock(name = "lock:a", allowInTransaction = true)
+    public void keptByTheTransaction() {}
+
     @DistributedLock(name = "lock:a", interruptOnLoss = true)
     public CompletableFuture<String> interruptedFuture() {
       return new CompletableFuture<>();
@@ -157,10 +160,22 @@ class AsyncResultTest extends CallFixture {
 
   @ParameterizedTest
   @EnumSource
+  void nestedCall_whileAnotherOneStillUsesItsLease_isRefused(Result result) {
+    Runnable second = () -> methods.blocking(keys("a"), NOTHING);
+
+    assertThatThrownBy(() -> methods.blocking(keys("a"), all(() -> start(result, "a"), second)))
+        .hasMessageContaining("=overlapping-calls:");
+
+    work.complete("done");
+    assertAllReleased();
+  }
+
+  @ParameterizedTest
+  @EnumSource
   void call_sharesTheLockOfTheTransactionOfItsThread(Result result) {
     work.complete("done");
 
-    inTransaction(() -> methods.blocking(keys("a"), NOTHING), () -> start(result, "a").join());
+    inTransaction(methods::keptByTheTransaction, () -> start(result, "a").join());
 
     assertThat(ends).containsExactly("commit a");
   }

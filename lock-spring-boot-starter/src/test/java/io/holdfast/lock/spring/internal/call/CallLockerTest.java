@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class CallLockerTest extends CallFixture {
 
   static class Methods {
-    @DistributedLock(name = "lock", key = "#{#keys}")
+    @DistributedLock(name = "lock", key = "#{#keys}", allowInTransaction = true)
     public void mutex(List<String> keys, Runnable body) {
       body.run();
     }

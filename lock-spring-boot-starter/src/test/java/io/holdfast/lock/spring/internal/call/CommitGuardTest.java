@@ -6,11 +6,17 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.springframework.transaction.TransactionDefinition.PROPAGATION_NESTED;
 
 import io.holdfast.lock.LeaseLostException;
+import io.holdfast.lock.LockType;
+import io.holdfast.lock.spring.DistributedJob;
 import io.holdfast.lock.spring.DistributedLock;
+import io.holdfast.lock.spring.LockAssert;
+import io.holdfast.lock.spring.LockKind;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.TransactionSystemException;
 import org.springframework.transaction.annotation.Propagation;
@@ -18,18 +24,47 @@ import org.springframework.transaction.annotation.Transactional;
 import org.springframework.transaction.interceptor.TransactionInterceptor;
 import org.springframework.transaction.support.TransactionTemplate;
 
-/** What a known loss does to the transactions and the result of a call with failOnLoss. */
+/** What a known loss does to the transactions and the result of a call. */
 class CommitGuardTest extends CallFixture {
 
   static class Methods {
-    @DistributedLock(name = "lock", key = "#{#keys}", failOnLoss = true)
+    Runnable ofJob = NOTHING;
+
+    @DistributedLock(name = "lock", key = "#{#keys}", failOnLoss = true, allowInTransaction = true)
     public void guarded(List<String> keys, Runnable body) {
       body.run();
     }
 
-    @DistributedLock(name = "lock", key = "#{#keys}")
+    @DistributedLock(name = "lock", key = "#{#keys}", allowInTransaction = true)
     public void plain(List<String> keys, Runnable body) {
       body.run();
+    }
+
+    @DistributedLock(name = "lock:a", failOnLoss = false)
+    public void lenient(Runnable body) {
+      body.run();
+    }
+
+    @DistributedLock(name = "lock:a", kind = LockKind.READ)
+    public void read(Runnable body) {
+      body.run();
+    }
+
+    @DistributedLock(name = "lock:a", kind = LockKind.PERMIT, permits = 2)
+    public void permit(Runnable body) {
+      body.run();
+    }
+
+    @DistributedJob(name = "lock:a")
+    @Scheduled(fixedRate = 1000)
+    public void job() {
+      ofJob.run();
+    }
+
+    @DistributedJob(name = "lock:a", fenced = true)
+    @Scheduled(fixedRate = 1000)
+    public void fencedJob() {
+      ofJob.run();
     }
 
     @DistributedLock(name = "lock:a", failOnLoss = true)
@@ -41,7 +76,8 @@ class CommitGuardTest extends CallFixture {
 
   private record WithTemplate(TransactionTemplate template) {}
 
-  private final Methods methods = proxy(new Methods());
+  private final Methods target = new Methods();
+  private final Methods methods = proxy(target);
 
   CommitGuardTest() {
     GuardedManagers.add(manager);
@@ -108,8 +144,72 @@ class CommitGuardTest extends CallFixture {
   }
 
   @Test
-  void loss_withoutTheAttribute_commits() {
-    plain("a", writing(loss("a"))).run();
+  void byDefault_loss_rollsBack() {
+    assertLost(plain("a", writing(loss("a"))));
+
+    assertThat(ends).containsExactly("rollback ");
+  }
+
+  @Test
+  void byDefault_lossAfterAPermittedCall_rollsBackTheTransactionOfTheCaller() {
+    assertLost(writing(plain("a"), loss("a")));
+
+    assertThat(ends).containsExactly("rollback ");
+  }
+
+  /** A retry would repeat what the method has done. */
+  @Test
+  void byDefault_lossWithoutAWritingTransaction_failsNothing() {
+    plain("a", loss("a"), readOnly()).run();
+
+    assertThat(ends).containsExactly("commit ");
+  }
+
+  private Runnable lossOfShared(LockType type) {
+    return () -> {
+      store.delete(type, "lock:a");
+      time.advance(Duration.ofMinutes(1));
+      assertLost(LockAssert::assertHeld);
+    };
+  }
+
+  @Test
+  void byDefault_lossOfAReadLock_commits() {
+    methods.read(writing(lossOfShared(LockType.READ_WRITE)));
+
+    assertThat(ends).containsExactly("commit ");
+  }
+
+  @Test
+  void byDefault_lossOfAPermit_commits() {
+    methods.permit(writing(lossOfShared(LockType.SEMAPHORE)));
+
+    assertThat(ends).containsExactly("commit ");
+  }
+
+  /** Its run would not be repeated. */
+  @Test
+  void byDefault_lossOfAJob_commits() {
+    target.ofJob = writing(loss("a"));
+
+    methods.job();
+
+    assertThat(ends).containsExactly("commit ");
+  }
+
+  @Test
+  void byDefault_lossOfAFencedJob_rollsBack() {
+    beans.registerSingleton("databases", (FencedCalls.Databases) call -> {});
+    target.ofJob = writing(loss("a"));
+
+    assertLost(methods::fencedJob);
+
+    assertThat(ends).containsExactly("rollback ");
+  }
+
+  @Test
+  void loss_withFailOnLossFalse_commits() {
+    methods.lenient(writing(loss("a")));
 
     assertThat(ends).containsExactly("commit ");
   }

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.holdfast.lock.Lease;
 import io.holdfast.lock.spring.DistributedLock;
-import io.holdfast.lock.spring.InsideTransaction;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -16,12 +15,12 @@ import org.junit.jupiter.params.provider.CsvSource;
 class InheritedCallsTest extends CallFixture {
 
   static class Methods {
-    @DistributedLock(name = "lock", key = "#{#keys}", fenced = true)
+    @DistributedLock(name = "lock", key = "#{#keys}", fenced = true, allowInTransaction = true)
     public void fenced(List<String> keys, Runnable body) {
       body.run();
     }
 
-    @DistributedLock(name = "lock", key = "#{#keys}")
+    @DistributedLock(name = "lock", key = "#{#keys}", allowInTransaction = true)
     public void unfenced(List<String> keys, Runnable body) {
       body.run();
     }
@@ -127,13 +126,6 @@ class InheritedCallsTest extends CallFixture {
   @Test
   void returnedCall_thatHasAlsoUsedTheCallersTransaction_applies() {
     inTransaction(fenced("a", inner(STATEMENT), STATEMENT), applies("a"));
-  }
-
-  @Test
-  void returnedCall_whoseLockIsReleased_noLongerApplies() {
-    policy = InsideTransaction.WARN;
-
-    inTransaction(fenced("a", STATEMENT), applies(""));
   }
 
   @Test

@@ -21,27 +21,39 @@ import reactor.core.publisher.Mono;
 class MinHoldTest extends CallFixture {
 
   static class Methods {
-    @DistributedLock(name = "lock:a", minHold = "1h")
+    @DistributedLock(name = "lock:a", minHold = "1h", allowInTransaction = true)
     @Transactional(propagation = Propagation.SUPPORTS)
     public void keeps(Runnable body) {
       body.run();
     }
 
-    @DistributedLock(name = "lock:a", minHold = "1h", releaseOnException = true)
+    @DistributedLock(
+        name = "lock:a",
+        minHold = "1h",
+        releaseOnException = true,
+        allowInTransaction = true)
     public void releases(Runnable body) {
       body.run();
     }
 
-    @DistributedLock(name = "lock:a", minHold = "1h", releaseOnException = true)
+    @DistributedLock(
+        name = "lock:a",
+        minHold = "1h",
+        releaseOnException = true,
+        allowInTransaction = true)
     @Transactional
     public void joins() {}
 
-    @DistributedLock(name = "lock:a", minHold = "1h")
+    @DistributedLock(name = "lock:a", minHold = "1h", allowInTransaction = true)
     public Mono<String> mono(Supplier<Mono<String>> method) {
       return method.get();
     }
 
-    @DistributedLock(name = "lock:a", minHold = "1h", releaseOnException = true)
+    @DistributedLock(
+        name = "lock:a",
+        minHold = "1h",
+        releaseOnException = true,
+        allowInTransaction = true)
     public Flux<String> failingFlux() {
       return Flux.error(new IllegalStateException("planned"));
     }

@@ -1,22 +1,25 @@
 package io.holdfast.lock.spring.internal.call;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.springframework.transaction.TransactionDefinition.PROPAGATION_NOT_SUPPORTED;
 import static org.springframework.transaction.TransactionDefinition.PROPAGATION_REQUIRES_NEW;
 
+import io.holdfast.lock.LeaseLostException;
+import io.holdfast.lock.LockTimeoutException;
 import io.holdfast.lock.spring.DistributedLock;
-import io.holdfast.lock.spring.InsideTransaction;
 import io.holdfast.lock.spring.LockKind;
 import java.io.Serial;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.transaction.TransactionDefinition;
+import org.springframework.transaction.annotation.Propagation;
 import org.springframework.transaction.annotation.Transactional;
 import org.springframework.transaction.reactive.AbstractReactiveTransactionManager;
 import org.springframework.transaction.reactive.GenericReactiveTransaction;
@@ -76,9 +79,31 @@ class ReactiveTransactionsTest extends CallFixture {
   }
 
   static class Methods {
-    @DistributedLock(name = "lock", key = "#{#keys}")
+    @DistributedLock(name = "lock", key = "#{#keys}", allowInTransaction = true)
     public Mono<Void> mutex(List<String> keys, Mono<Void> body) {
       return body;
+    }
+
+    @DistributedLock(name = "lock", key = "#{#keys}")
+    public Mono<Void> strict(List<String> keys, Mono<Void> body) {
+      return body;
+    }
+
+    @DistributedLock(name = "lock:a", failOnLoss = false)
+    public Mono<Void> lenient(Mono<Void> body) {
+      return body;
+    }
+
+    @DistributedLock("lock:a")
+    @Transactional
+    public Mono<Void> joins(Mono<Void> body) {
+      return body;
+    }
+
+    @DistributedLock("lock:a")
+    @Transactional(propagation = Propagation.REQUIRES_NEW)
+    public Mono<Void> suspends() {
+      return Mono.empty();
     }
 
     @DistributedLock(name = "lock:a", leaseTime = "10s")
@@ -113,7 +138,11 @@ class ReactiveTransactionsTest extends CallFixture {
       return body;
     }
 
-    @DistributedLock(name = "lock:a", minHold = "1h", releaseOnException = true)
+    @DistributedLock(
+        name = "lock:a",
+        minHold = "1h",
+        releaseOnException = true,
+        allowInTransaction = true)
     @Transactional
     public Mono<Void> submit() {
       return Mono.empty();
@@ -135,6 +164,25 @@ class ReactiveTransactionsTest extends CallFixture {
 
   private Mono<Void> mutex(String keys, Mono<Void> body) {
     return methods.mutex(keys(keys), body);
+  }
+
+  private Mono<Void> strict(String keys, Mono<Void> body) {
+    return methods.strict(keys(keys), body);
+  }
+
+  private Mono<Void> loss(String key) {
+    return Mono.fromRunnable(() -> lose(key));
+  }
+
+  private Mono<Void> readOnly(Mono<Void> body) {
+    DefaultTransactionDefinition reading = new DefaultTransactionDefinition();
+    reading.setReadOnly(true);
+    return TransactionalOperator.create(reactiveManager, reading).transactional(body);
+  }
+
+  private void assertRefused(String kind, Mono<Void> work) {
+    assertThatIllegalStateException().isThrownBy(work::block).withMessageContaining("=" + kind);
+    assertAllReleased();
   }
 
   private Mono<Void> transaction(Mono<Void> body) {
@@ -177,12 +225,64 @@ class ReactiveTransactionsTest extends CallFixture {
   }
 
   @Test
-  void policyFail_rejectsTheCall_whichDoesNotKeepASharedLock() {
-    policy = InsideTransaction.FAIL;
+  void call_insideATransaction_isRefused_andDoesNotKeepASharedLock() {
+    assertRefused("lock-in-transaction", strict("a", transaction(strict("ab", Mono.empty()))));
+  }
 
-    assertThatThrownBy(mutex("a", transaction(mutex("ab")))::block)
-        .hasMessageContaining("inside an active transaction");
-    assertAllReleased();
+  @Test
+  void call_thatSuspendsTheTransaction_releasesAtItsOwnEnd() {
+    transaction(methods.suspends()).block();
+
+    assertThat(ends).containsExactly("commit a", "commit ");
+  }
+
+  @Test
+  void call_insideAReadOnlyTransaction_keepsTheLock() {
+    readOnly(strict("a", Mono.empty())).block();
+
+    assertThat(ends).containsExactly("commit a");
+  }
+
+  @Test
+  void call_thatJoinsAReadOnlyTransactionToWrite_isRefused() {
+    assertRefused("lock-in-transaction", readOnly(methods.joins(Mono.empty())));
+  }
+
+  @Test
+  void loss_rollsBackTheTransactionOfTheMethod() {
+    assertThatThrownBy(methods.joins(loss("a"))::block).isInstanceOf(LeaseLostException.class);
+
+    assertThat(ends).containsExactly("rollback ");
+  }
+
+  @Test
+  void loss_rollsBackTheTransactionOfANestedCall() {
+    assertThatThrownBy(strict("a", strict("b", transaction(loss("a"))))::block)
+        .isInstanceOf(LeaseLostException.class);
+
+    assertThat(ends).containsExactly("rollback b");
+  }
+
+  @Test
+  void loss_afterAPermittedCall_rollsBackTheTransactionOfTheCaller() {
+    assertThatThrownBy(transaction(mutex("a").then(loss("a")))::block)
+        .isInstanceOf(LeaseLostException.class);
+
+    assertThat(ends).containsExactly("rollback ");
+  }
+
+  @Test
+  void loss_withoutAWritingTransaction_failsNothing() {
+    strict("a", loss("a").then(readOnly(Mono.empty()))).block();
+
+    assertThat(ends).containsExactly("commit ");
+  }
+
+  @Test
+  void loss_withFailOnLossFalse_commits() {
+    methods.lenient(transaction(loss("a"))).block();
+
+    assertThat(ends).containsExactly("commit ");
   }
 
   @Test
@@ -250,91 +350,96 @@ class ReactiveTransactionsTest extends CallFixture {
   }
 
   @Test
-  void call_thatIsCancelledBeforeItsTurn_doesNotKeepTheLock() {
-    Mono<Void> cancelled = mutex("a", work("2")).take(SECOND);
-    transaction(Mono.when(mutex("a", work("1")), cancelled)).subscribe();
-
-    reactor.advanceTimeBy(SECOND);
-    end("1");
-
-    assertRunning();
-    assertAllReleased();
-  }
-
-  @Test
-  void call_behindAFluxThatIsOnlySlow_waits() {
-    transaction(Mono.when(methods.flux(work("1")), mutex("a", work("2")))).subscribe();
-
-    reactor.advanceTimeBy(Duration.ofSeconds(20));
+  void callsThatReuseOneLease_andWouldOverlap_refuseTheSecond() {
+    assertRefused(
+        "overlapping-calls",
+        strict("a", Mono.when(strict("a", work("1")), strict("a", work("2")))));
 
     assertRunning("1");
   }
 
   @Test
-  void call_behindACancelledFluxThatStillCommits_waits() {
-    commit = work("commit");
-    Flux<String> cancelled = methods.flux(transaction(Mono.empty())).take(1);
-    transaction(Mono.when(cancelled, mutex("a", work("2")))).subscribe();
-
-    reactor.advanceTimeBy(Duration.ofSeconds(20));
-
-    assertRunning("commit");
+  void callsThatReuseTheLeaseOfATransaction_andWouldOverlap_refuseTheSecond() {
+    assertRefused(
+        "overlapping-calls", readOnly(Mono.when(strict("a", work("1")), strict("a", work("2")))));
   }
 
   @Test
-  void callsForOneLock_takeTurns_andOthersDoNot() {
-    transaction(Mono.when(mutex("a", work("1")), mutex("a", work("2")), mutex("b", work("3"))))
-        .subscribe();
+  void callsThatReuseOneLease_oneAfterTheOther_run() {
+    Mono<Void> calls = Flux.range(0, 1000).concatMap(i -> strict("a", Mono.empty())).then();
 
-    assertRunning("1", "3");
-    end("1");
-    assertRunning("2", "3");
+    methods.joins(calls).block();
+
+    assertThat(ends).containsExactly("commit a");
   }
 
   @Test
-  void calls_whileTheirTransactionIsSuspended_takeTurns() {
-    Mono<Void> both = Mono.when(mutex("a", work("1")), mutex("a", work("2")));
-
-    transaction(mutex("a").then(with(PROPAGATION_NOT_SUPPORTED, both))).subscribe();
-
-    assertRunning("1");
-  }
-
-  @Test
-  void callsInsideACallForTheSameLock_doNotWait() {
-    transaction(mutex("a", Mono.when(mutex("a", work("1")), mutex("a", work("2"))))).subscribe();
+  void callsThatReuseDifferentPartsOfAMultiLock_overlap() {
+    strict("ab", Mono.when(strict("a", work("1")), strict("b", work("2")))).subscribe();
 
     assertRunning("1", "2");
   }
 
   @Test
-  void multiLock_waitsForTheCallOfEachLock() {
-    transaction(Mono.when(mutex("a", work("1")), mutex("b", work("2")), mutex("ab", work("3"))))
-        .subscribe();
+  void call_ofTheSubscriberOfALockedFlux_isRefused() {
+    Flux<Void> calls = methods.flux(work("1")).concatMap(any -> strict("a", Mono.empty()));
 
-    end("2");
-    assertRunning("1");
-    end("1");
-    assertRunning("3");
+    assertRefused("overlapping-calls", strict("a", calls.then()));
   }
 
   @Test
-  void readers_overlapWithEachOther_butWithNoWriter() {
-    transaction(
-            Mono.when(
-                methods.write(work("1")),
-                methods.read(work("2")),
-                methods.read(work("3")),
-                methods.write(work("4"))))
-        .subscribe();
+  void call_afterALockedFluxIsCollected_runs() {
+    Mono<Void> calls =
+        methods.flux(Mono.empty()).collectList().flatMap(all -> strict("a", work("1")));
+
+    strict("a", calls).subscribe();
 
     assertRunning("1");
-    end("1");
-    assertRunning("2", "3");
-    end("3");
+  }
+
+  @Test
+  void call_behindACancelledFluxThatStillCommits_waitsForIt() {
+    commit = work("commit");
+    Flux<String> cancelled = methods.flux(transaction(Mono.empty())).take(1);
+    strict("a", cancelled.then(strict("a", work("2")))).subscribe();
+
+    reactor.advanceTimeBy(Duration.ofSeconds(20));
+    assertRunning("commit");
+    end("commit");
+    reactor.advanceTimeBy(SECOND);
     assertRunning("2");
-    end("2");
-    assertRunning("4");
+  }
+
+  @Test
+  void permittedCalls_overlap_andDoNotWaitForTheirOwnTransaction() {
+    transaction(Mono.when(mutex("a", work("1")), mutex("ab", work("2")))).subscribe();
+
+    assertRunning("1", "2");
+  }
+
+  @Test
+  void readers_thatReuseAWriteLock_overlap() {
+    methods.write(Mono.when(methods.read(work("1")), methods.read(work("2")))).subscribe();
+
+    assertRunning("1", "2");
+  }
+
+  @Test
+  void writer_besideAReaderOfItsLease_isRefused() {
+    assertRefused(
+        "overlapping-calls",
+        methods.write(Mono.when(methods.read(work("1")), methods.write(work("2")))));
+  }
+
+  @Test
+  void callForASemaphore_whoseTransactionUsesAllPermits_timesOut() {
+    Mono<Void> calls = Flux.just("1", "2", "3").flatMap(name -> methods.permit(work(name))).then();
+    CompletableFuture<Void> result = transaction(calls).toFuture();
+
+    reactor.advanceTimeBy(Duration.ofSeconds(30));
+
+    assertThatThrownBy(result::join).hasCauseInstanceOf(LockTimeoutException.class);
+    assertAllReleased();
   }
 
   @Test

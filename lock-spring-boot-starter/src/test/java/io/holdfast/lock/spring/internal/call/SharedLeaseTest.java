@@ -8,6 +8,7 @@ import io.holdfast.lock.LeaseState;
 import io.holdfast.lock.LossReason;
 import io.holdfast.lock.spring.LockKind;
 import io.holdfast.lock.spring.internal.method.LockOperation;
+import io.holdfast.lock.spring.internal.method.LossPolicy;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -32,6 +33,7 @@ class SharedLeaseTest {
           null,
           -1,
           false,
+          LossPolicy.IGNORE,
           false,
           null,
           false);

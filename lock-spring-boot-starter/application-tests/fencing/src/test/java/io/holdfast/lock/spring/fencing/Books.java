@@ -9,7 +9,10 @@ import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.transaction.annotation.Propagation;
 import org.springframework.transaction.annotation.Transactional;
 
-/** Books that are written under a fenced lock. */
+/**
+ * Books that are written under a fenced lock. Only fencing protects them, so that the tests see
+ * what happens to a holder that does not know of its loss.
+ */
 public class Books {
 
   private final JdbcTemplate jdbc;
@@ -25,27 +28,37 @@ public class Books {
 
   /** Runs the work under the lock, in a transaction. */
   @Transactional
-  @DistributedLock(name = "books", fenced = true)
+  @DistributedLock(name = "books", fenced = true, failOnLoss = false, allowInTransaction = true)
   public void inTransaction(Runnable work) {
     work.run();
   }
 
   /** Runs the work under the lock, without a transaction. */
-  @DistributedLock(name = "books", fenced = true)
+  @DistributedLock(name = "books", fenced = true, failOnLoss = false, allowInTransaction = true)
   public void locked(Runnable work) {
     work.run();
   }
 
   /** Runs the work under the locks of several accounts, in a transaction. */
   @Transactional
-  @DistributedLock(name = "account", key = "#{#accounts}", fenced = true)
+  @DistributedLock(
+      name = "account",
+      key = "#{#accounts}",
+      fenced = true,
+      failOnLoss = false,
+      allowInTransaction = true)
   public void inAccounts(List<String> accounts, Runnable work) {
     work.run();
   }
 
   /** Runs the work under the lock of an account, in a transaction of its own. */
   @Transactional(propagation = Propagation.REQUIRES_NEW)
-  @DistributedLock(name = "account", key = "#{#account}", fenced = true)
+  @DistributedLock(
+      name = "account",
+      key = "#{#account}",
+      fenced = true,
+      failOnLoss = false,
+      allowInTransaction = true)
   public void inOwnTransaction(String account, Runnable work) {
     work.run();
   }

@@ -100,22 +100,6 @@ class EntityBeforeLockTest {
   }
 
   @Test
-  void snapshotFromBeforeTheLock_isRefusedBeforeTheFirstCall() {
-    TransactionTemplate repeatable = new TransactionTemplate(transactions);
-    repeatable.setIsolationLevel(TransactionTemplate.ISOLATION_REPEATABLE_READ);
-
-    assertThatThrownBy(
-            () ->
-                repeatable.executeWithoutResult(
-                    status -> {
-                      books.entries();
-                      books.inTransaction(() -> fail("has run"));
-                    }))
-        .hasMessageContainingAll("snapshot-before-lock", "outermost transactional method")
-        .hasMessageNotContaining("READ COMMITTED");
-  }
-
-  @Test
   void entitiesOfEarlierItemsOfALoop_areNoMistake() {
     books.inNewTransaction(
         () -> {

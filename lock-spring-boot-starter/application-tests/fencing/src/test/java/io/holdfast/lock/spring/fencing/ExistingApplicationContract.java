@@ -20,12 +20,13 @@ import org.springframework.test.context.transaction.TestTransaction;
 import org.springframework.transaction.annotation.Propagation;
 import org.springframework.transaction.annotation.Transactional;
 
-/** The tests of a JPA application that was written for plain locks. */
+/** The tests of a JPA application that locks inside its transactions, and has permitted that. */
 @SpringBootTest(
     classes = ExistingApplicationContract.Application.class,
     properties = {
       "spring.jpa.hibernate.ddl-auto=create",
-      "holdfast.lock.fencing.initialize-schema=always"
+      "holdfast.lock.fencing.initialize-schema=always",
+      "holdfast.lock.accepted-mistakes=entries"
     })
 @Timeout(value = 10, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SAME_THREAD)
 @Transactional
@@ -42,7 +43,7 @@ abstract class ExistingApplicationContract {
   static class Service {
     @Autowired private Entries entries;
 
-    @DistributedLock(name = "entry", key = "#{#text}")
+    @DistributedLock(name = "entry", key = "#{#text}", allowInTransaction = true)
     public void save(String text) {
       entries.save(Entry.of(text));
     }
@@ -59,7 +60,7 @@ abstract class ExistingApplicationContract {
     }
 
     @EventListener
-    @DistributedLock(name = "copies")
+    @DistributedLock(name = "copies", allowInTransaction = true)
     public void copy(Created event) {
       entries.save(Entry.of("copy of " + event.text()));
     }
@@ -147,7 +148,6 @@ abstract class ExistingApplicationContract {
   @TestPropertySource(
       properties = {
         "holdfast.lock.fenced=true",
-        "holdfast.lock.mistakes=fail",
         "spring.datasource.hikari.transaction-isolation=TRANSACTION_REPEATABLE_READ"
       })
   abstract static class InTestTransaction extends ExistingApplicationContract {

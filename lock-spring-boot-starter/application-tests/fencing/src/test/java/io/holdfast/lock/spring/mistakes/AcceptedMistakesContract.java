@@ -7,7 +7,10 @@ import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import io.holdfast.lock.spring.internal.mistakes.Finding;
 import io.holdfast.lock.spring.mistakes.BankApplication.Access;
 import java.util.List;
+import java.util.concurrent.locks.Lock;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** One helper serves a harmless lock on a cache and a lock on the stock, in one transaction. */
 abstract class AcceptedMistakesContract {
@@ -15,14 +18,10 @@ abstract class AcceptedMistakesContract {
   abstract String url();
 
   private BankApplication accepting(String entry) {
-    return new BankApplication(
-        url(),
-        Access.JDBC,
-        "holdfast.lock.mistakes=fail",
-        "holdfast.lock.accepted-mistakes=" + entry);
+    return new BankApplication(url(), Access.JDBC, "holdfast.lock.accepted-mistakes=" + entry);
   }
 
-  /** Calls a second helper, so that the lines that matter are two frames above the release. */
+  /** Calls a second helper, so that the lines that matter are two frames above the request. */
   private static void withLock(BankApplication app, String name) {
     under(app.locks.reentrantLock(name), () -> {});
   }
@@ -36,7 +35,8 @@ abstract class AcceptedMistakesContract {
   }
 
   private List<Finding> findings() {
-    try (BankApplication app = new BankApplication(url(), Access.JDBC)) {
+    try (BankApplication app =
+        new BankApplication(url(), Access.JDBC, "holdfast.lock.mistakes=warn")) {
       return app.findingsOf(() -> order(app));
     }
   }
@@ -88,11 +88,12 @@ abstract class AcceptedMistakesContract {
     }
   }
 
-  @Test
-  void entryWithoutLines_acceptsAllCallsOfTheHelperInThatTransaction() {
+  @ParameterizedTest
+  @ValueSource(strings = {"lock-in-transaction", "release-before-commit", "snapshot-before-lock"})
+  void entryWithoutLines_acceptsAllCallsOfTheHelperInThatTransaction(String kind) {
     String entry =
-        "release-before-commit:%s.under@%s.inTransaction"
-            .formatted(BankApplication.class.getName(), Bank.class.getName());
+        "%s:%s.under@%s.inTransaction"
+            .formatted(kind, BankApplication.class.getName(), Bank.class.getName());
 
     try (BankApplication app = accepting(entry)) {
       assertThat(app.findingsOf(() -> order(app))).isEmpty();
@@ -100,11 +101,41 @@ abstract class AcceptedMistakesContract {
   }
 
   @Test
-  void name_acceptsTheSnapshotOfAnAnnotatedMethod() {
+  void name_acceptsAnAnnotatedMethod() {
     try (BankApplication app = accepting("account")) {
       app.bank.repeatable(app.afterARead(() -> app.bank.locked(app::deposit)));
 
       assertThat(app.findings()).isEmpty();
+    }
+  }
+
+  /** Locks in one method, and unlocks in another. */
+  private record Helper(Lock lock) {
+    void begin() {
+      lock.lock();
+    }
+
+    void end() {
+      lock.unlock();
+    }
+  }
+
+  @Test
+  void entryOfARelease_acceptsTheRequestOfTheSameHelper() {
+    String entry =
+        "release-before-commit:%s.end@%s.inTransaction"
+            .formatted(Helper.class.getName(), Bank.class.getName());
+
+    try (BankApplication app = accepting(entry)) {
+      Helper cache = new Helper(app.locks.reentrantLock("cache:1"));
+      Runnable work =
+          () -> {
+            cache.begin();
+            cache.end();
+            withLock(app, "stock:1");
+          };
+
+      assertOnlyTheStockIsRefused(app, () -> app.bank.inTransaction(work));
     }
   }
 }

@@ -45,6 +45,18 @@ class Bank {
     work.run();
   }
 
+  @Transactional
+  @DistributedLock(name = "account", allowInTransaction = true)
+  public void permitted(Runnable work) {
+    work.run();
+  }
+
+  @Transactional
+  @DistributedLock(name = "book", kind = LockKind.READ)
+  public void reading(Runnable work) {
+    work.run();
+  }
+
   @DistributedLock("account")
   public void onlyLocked(Runnable work) {
     work.run();
@@ -63,18 +75,18 @@ class Bank {
   }
 
   @Transactional
-  @DistributedLock(name = "account", failOnLoss = true)
+  @DistributedLock(name = "account", failOnLoss = true, allowInTransaction = true)
   public void failingOnLoss(Runnable work) {
     work.run();
   }
 
-  @DistributedLock(name = "account", failOnLoss = true)
+  @DistributedLock(name = "account", failOnLoss = true, allowInTransaction = true)
   public void onlyFailingOnLoss(Runnable work) {
     work.run();
   }
 
   @Transactional(propagation = Propagation.REQUIRES_NEW)
-  @DistributedLock(name = "account", failOnLoss = true)
+  @DistributedLock(name = "account", failOnLoss = true, allowInTransaction = true)
   public void failingOnLossInNewTransaction(Runnable work) {
     work.run();
   }
@@ -102,13 +114,13 @@ class Bank {
   }
 
   @Transactional
-  @DistributedLock(name = "row", key = "#{#row}", fenced = true)
+  @DistributedLock(name = "row", key = "#{#row}", fenced = true, allowInTransaction = true)
   public void fencedRow(int row, Runnable work) {
     work.run();
   }
 
   @Transactional(isolation = Isolation.REPEATABLE_READ)
-  @DistributedLock(name = "row", key = "#{#row}", fenced = true)
+  @DistributedLock(name = "row", key = "#{#row}", fenced = true, allowInTransaction = true)
   public void fencedRepeatableRow(int row, Runnable work) {
     work.run();
   }

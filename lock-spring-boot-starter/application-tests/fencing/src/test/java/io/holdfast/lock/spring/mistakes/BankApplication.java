@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.locks.Lock;
+import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.apache.ibatis.annotations.Select;
 import org.apache.ibatis.annotations.Update;
@@ -115,8 +116,7 @@ final class BankApplication implements AutoCloseable {
             .web(WebApplicationType.NONE)
             .initializers(database)
             .properties("holdfast.lock.fencing.initialize-schema=always")
-            .properties(properties)
-            .run();
+            .run(Stream.of(properties).map(each -> "--" + each).toArray(String[]::new));
     bank = context.getBean(Bank.class);
     locks = context.getBean(LockClient.class);
     jdbc = new JdbcTemplate(context.getBean(DataSource.class));

@@ -7,7 +7,6 @@ import io.holdfast.lock.spring.mistakes.BankApplication.Access;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.transaction.PlatformTransactionManager;
-import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.support.TransactionTemplate;
 
 /** Findings name the application's methods, and not the frames of Spring between them. */
@@ -16,8 +15,7 @@ class CallStackTest {
 
   private static void beginAndCall(BankApplication app) {
     var template = new TransactionTemplate(app.context.getBean(PlatformTransactionManager.class));
-    template.setIsolationLevel(TransactionDefinition.ISOLATION_REPEATABLE_READ);
-    template.executeWithoutResult(status -> app.afterARead(() -> call(app)).run());
+    template.executeWithoutResult(status -> call(app));
   }
 
   private static void call(BankApplication app) {
@@ -27,7 +25,8 @@ class CallStackTest {
   @Test
   void finding_namesTheCallersOfATemplateAndOfAProxy() {
     try (BankApplication app =
-        new BankApplication("jdbc:h2:mem:stack;DB_CLOSE_DELAY=-1", Access.JDBC)) {
+        new BankApplication(
+            "jdbc:h2:mem:stack;DB_CLOSE_DELAY=-1", Access.JDBC, "holdfast.lock.mistakes=warn")) {
       beginAndCall(app);
 
       String type = CallStackTest.class.getName();
@@ -36,7 +35,7 @@ class CallStackTest {
           .singleElement()
           .asString()
           .contains(
-              "the transaction of " + type + ".beginAndCall ", "called from " + type + ".call(");
+              "the transaction of " + type + ".beginAndCall,", "called from " + type + ".call(");
     }
   }
 }

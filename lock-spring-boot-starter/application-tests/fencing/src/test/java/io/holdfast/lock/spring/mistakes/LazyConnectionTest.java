@@ -2,19 +2,16 @@ package io.holdfast.lock.spring.mistakes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.holdfast.lock.spring.internal.mistakes.Finding;
 import io.holdfast.lock.spring.mistakes.BankApplication.Access;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** The check for snapshots in applications that open a connection only for a statement. */
+/** Permitted calls in applications that open a connection only for a statement. */
 @Tag("ci")
 class LazyConnectionTest {
 
-  private static final String URL =
-      "jdbc:h2:mem:lazy;DB_CLOSE_DELAY=-1;INIT=SET SESSION CHARACTERISTICS AS TRANSACTION ISOLATION"
-          + " LEVEL REPEATABLE READ";
+  private static final String URL = "jdbc:h2:mem:lazy;DB_CLOSE_DELAY=-1";
 
   @ParameterizedTest
   @EnumSource(names = {"LAZY_JDBC", "LAZY_JPA"})
@@ -23,19 +20,9 @@ class LazyConnectionTest {
       Runnable count =
           () -> assertThat(app.pool.getHikariPoolMXBean().getActiveConnections()).isZero();
 
-      app.bank.inTransaction(() -> app.bank.locked(count));
+      app.bank.inTransaction(() -> app.bank.permitted(count));
 
       assertThat(app.findings()).isEmpty();
-    }
-  }
-
-  @ParameterizedTest
-  @EnumSource(names = {"LAZY_JDBC", "LAZY_JPA"})
-  void call_afterAStatement_isReported(Access access) {
-    try (BankApplication app = new BankApplication(URL, access)) {
-      app.bank.inTransaction(app.afterARead(() -> app.bank.locked(app::deposit)));
-
-      assertThat(app.findings()).extracting(Finding::kind).containsExactly("snapshot-before-lock");
     }
   }
 }

@@ -29,7 +29,7 @@ import org.springframework.dao.TransientDataAccessResourceException;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 
-/** Wrong and right transactions on a real database, in an application that refuses mistakes. */
+/** Wrong and right transactions on a real database, with the default settings. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 abstract class MistakesContract {
 
@@ -46,7 +46,7 @@ abstract class MistakesContract {
 
   @BeforeAll
   void start() {
-    app = new BankApplication(url(), access, "holdfast.lock.mistakes=fail");
+    app = new BankApplication(url(), access);
     bank = app.bank;
     lock = app.locks.reentrantLock("account");
   }
@@ -71,18 +71,6 @@ abstract class MistakesContract {
     work.run();
     assertThat(app.findings()).isEqualTo(before);
     assertThat(app.balance()).isOne();
-  }
-
-  /** Asserts that the work commits, although the application refuses mistakes. */
-  private Finding assertOnlyWarned(String kind, Runnable work) {
-    List<Finding> found = app.findingsOf(work);
-    assertThat(found).extracting(Finding::kind).containsExactly(kind);
-    assertThat(app.balance()).isOne();
-    return found.get(0);
-  }
-
-  private boolean isPostgres() {
-    return url().startsWith("jdbc:postgresql");
   }
 
   /**
@@ -138,90 +126,36 @@ abstract class MistakesContract {
   }
 
   @Test
-  void unlock_beforeTheCommit_refusesTheCommit() {
+  void lockInCode_insideATransaction_isRefusedBeforeItsWorkRuns() {
     assertRefused(
-        "release-before-commit", () -> bank.inTransaction(() -> under(lock, app::deposit)));
+        "lock-in-transaction",
+        () -> bank.inTransaction(() -> under(lock, () -> fail("the work has run"))));
+  }
+
+  @Test
+  void lockInCode_untilTheCompletion_isRefused() {
+    assertRefused(
+        "lock-in-transaction", () -> bank.inTransaction(() -> untilCompletion(lock, app::deposit)));
+  }
+
+  @Test
+  @SuppressWarnings("LockNotBeforeTry") // The transaction unlocks.
+  void unlock_ofAnOlderLockBeforeTheCommit_refusesTheCommit() {
+    lock.lock();
+
+    assertRefused(
+        "release-before-commit",
+        () ->
+            bank.inTransaction(
+                () -> {
+                  app.deposit();
+                  lock.unlock();
+                }));
   }
 
   @Test
   void unlock_afterTheTransaction_isRight() {
     assertDeposits(() -> under(lock, () -> bank.inTransaction(app::deposit)));
-  }
-
-  @Test
-  void unlock_afterAnInnerTransaction_isRight() {
-    assertDeposits(
-        () -> bank.inTransaction(() -> under(lock, () -> bank.inNewTransaction(app::deposit))));
-  }
-
-  @Test
-  void unlock_afterAnInnerTransactionUnderAnEarlierLock_refusesTheCommit() {
-    Runnable work =
-        () -> {
-          under(lock, () -> bank.inNewTransaction(() -> app.balance(2)));
-          under(app.locks.reentrantLock("later"), app::deposit);
-        };
-
-    assertThatIllegalStateException()
-        .isThrownBy(() -> bank.inTransaction(work))
-        .withMessageContainingAll("release-before-commit", "lock 'later'");
-  }
-
-  @Test
-  void unlock_afterAStatementAndAnInnerTransaction_onlyWarns() {
-    assertOnlyWarned(
-        "release-before-commit",
-        () -> bank.inTransaction(() -> under(lock, this::depositWithAuditLog)));
-  }
-
-  @Test
-  void lockUntilCompletion_afterARead_onlyWarnsOfTheSnapshot() {
-    Finding finding =
-        assertOnlyWarned(
-            "snapshot-before-lock",
-            () -> bank.repeatable(app.afterARead(() -> untilCompletion(lock, app::deposit))));
-
-    assertThat(finding.problem()).contains("lock 'account'", "(MistakesContract.java:");
-  }
-
-  @Test
-  void lockUntilCompletion_afterAReadAtTheDefaultLevel_warnsExceptOnPostgres() {
-    Runnable work =
-        () -> bank.inTransaction(app.afterARead(() -> untilCompletion(lock, app::deposit)));
-
-    if (isPostgres()) {
-      assertDeposits(work);
-    } else {
-      assertOnlyWarned("snapshot-before-lock", work);
-    }
-  }
-
-  @Test
-  void lockUntilCompletion_afterAHundredOtherLocks_isNotChecked() {
-    Runnable work =
-        () -> {
-          for (int i = 0; i < 100; i++) {
-            untilCompletion(app.locks.reentrantLock("item:" + i), () -> {});
-          }
-          untilCompletion(lock, app::deposit);
-        };
-
-    Finding finding =
-        assertOnlyWarned("snapshot-before-lock", () -> bank.repeatable(app.afterARead(work)));
-
-    assertThat(finding.problem()).contains("lock 'item:");
-  }
-
-  @Test
-  void lockUntilCompletion_beforeTheFirstStatement_isRight() {
-    assertDeposits(() -> bank.repeatable(() -> untilCompletion(lock, app::deposit)));
-  }
-
-  @Test
-  void unlock_beforeTheCommitAndAfterARead_hasOneFinding() {
-    Runnable work = app.afterARead(() -> under(lock, this::depositWithAuditLog));
-
-    assertOnlyWarned("release-before-commit", () -> bank.repeatable(work));
   }
 
   @Test
@@ -236,52 +170,32 @@ abstract class MistakesContract {
   }
 
   @Test
-  void call_afterAReadAtSerializable_onlyWarnsAndOnlyOnPostgres() {
-    Runnable work = () -> bank.serializable(app.afterARead(this::lockedDeposit));
-
-    if (isPostgres()) {
-      assertThat(assertOnlyWarned("snapshot-before-lock", work).problem())
-          .contains("at SERIALIZABLE", "(MistakesContract.java:");
-    } else {
-      assertDeposits(work);
-    }
-  }
-
-  @Test
-  void snapshotWarning_advisesOnlyTheOutermostLock() {
-    assertThatIllegalStateException()
-        .isThrownBy(() -> bank.repeatable(app.afterARead(this::lockedDeposit)))
-        .withMessageContaining("put @DistributedLock on the outermost @Transactional method. ")
-        .withMessageNotContaining("READ COMMITTED");
-  }
-
-  @Test
-  void adviceForAnEarlyRelease_withTheAnnotation_losesNoUpdate() {
+  void adviceForALockInCode_withTheAnnotation_losesNoUpdate() {
     assertBothDeposit(bank::locked, app::deposit);
   }
 
   @Test
-  void adviceForAnEarlyRelease_withALockInCode_losesNoUpdate() {
+  void adviceForALockInCode_withALockInCode_losesNoUpdate() {
     assertBothDeposit(work -> under(lock, () -> bank.inTransaction(work)), app::deposit);
   }
 
   @Test
-  void adviceForAnEarlyRelease_withAnAuditLog_losesNoUpdate() {
+  void adviceForALockInCode_withAnAuditLog_losesNoUpdate() {
     assertBothDeposit(bank::locked, this::depositWithAuditLog);
   }
 
   @Test
-  void adviceForASnapshot_atRepeatableRead_losesNoUpdate() {
+  void adviceForACall_atRepeatableRead_losesNoUpdate() {
     assertBothDeposit(bank::lockedRepeatable, this::lockedDeposit);
   }
 
   @Test
-  void adviceForASnapshot_atSerializable_losesNoUpdate() {
+  void adviceForACall_atSerializable_losesNoUpdate() {
     assertBothDeposit(bank::lockedSerializable, this::lockedDeposit);
   }
 
   @Test
-  void adviceForASnapshot_ofAFencedMethod_losesNoUpdate() {
+  void adviceForACall_ofAFencedMethod_losesNoUpdate() {
     assertBothDeposit(
         work -> bank.fencedRepeatableRow(1, work), () -> bank.fencedRow(1, app::deposit));
   }
@@ -292,72 +206,69 @@ abstract class MistakesContract {
   }
 
   @Test
+  @SuppressWarnings("LockNotBeforeTry") // The callback unlocks.
   void unlock_inAfterCommit_isRight() {
     Runnable work =
         () -> {
           afterCommit(() -> lock.unlock());
-          lock.lock();
           app.deposit();
+        };
+    lock.lock();
+
+    assertDeposits(() -> bank.inTransaction(work));
+  }
+
+  @Test
+  void call_insideATransaction_isRefusedBeforeItRuns_atEachLevel() {
+    Runnable call = () -> bank.locked(() -> fail("the method has run"));
+
+    assertRefused("lock-in-transaction", () -> bank.readCommitted(call));
+    assertRefused("lock-in-transaction", () -> bank.repeatable(call));
+    assertRefused("lock-in-transaction", () -> bank.serializable(call));
+  }
+
+  @Test
+  void call_insideATransaction_hasAPlaceForEachCaller() {
+    String type = Bank.class.getName();
+
+    assertThatIllegalStateException()
+        .isThrownBy(() -> bank.repeatable(this::lockedDeposit))
+        .withMessageEndingWith(":%s.locked@%s.repeatable", type, type);
+  }
+
+  @Test
+  void callWithoutTransactional_insideATransaction_isRefused() {
+    assertRefused(
+        "lock-in-transaction", () -> bank.inTransaction(() -> bank.onlyLocked(app::deposit)));
+  }
+
+  @Test
+  void call_thatIsPermitted_keepsItsLockUntilTheCommit() {
+    Runnable work =
+        () -> {
+          bank.permitted(app::deposit);
+          afterCommit(() -> assertThat(app.locks.admin().localLeases()).hasSize(1));
         };
 
     assertDeposits(() -> bank.inTransaction(work));
   }
 
   @Test
-  void call_afterAReadAtRepeatableRead_isRefusedBeforeItRuns() {
-    Runnable call = () -> bank.locked(() -> fail("the method has run"));
+  void call_afterTheCommit_isRight() {
+    Runnable call = () -> bank.onlyLocked(() -> bank.inNewTransaction(app::deposit));
 
-    assertRefused("snapshot-before-lock", () -> bank.repeatable(app.afterARead(call)));
+    assertDeposits(() -> bank.inTransaction(() -> afterCommit(call)));
   }
 
   @Test
-  void call_afterARead_hasAPlaceForEachCaller() {
-    String type = Bank.class.getName();
-
-    assertThatIllegalStateException()
-        .isThrownBy(() -> bank.repeatable(app.afterARead(this::lockedDeposit)))
-        .withMessageEndingWith(":%s.locked@%s.repeatable", type, type);
-  }
-
-  @Test
-  void call_afterAReadAtTheDefaultLevel_isRefusedExceptOnPostgres() {
-    Runnable work = () -> bank.inTransaction(app.afterARead(this::lockedDeposit));
-
-    if (isPostgres()) {
-      assertDeposits(work);
-    } else {
-      assertRefused("snapshot-before-lock", work);
-    }
-  }
-
-  @Test
-  void callWithoutTransactional_afterARead_refusesTheCommit() {
-    assertRefused(
-        "snapshot-before-lock",
-        () -> bank.repeatable(app.afterARead(() -> bank.onlyLocked(app::deposit))));
-  }
-
-  @Test
-  void call_beforeTheFirstStatement_isRight() {
-    assertDeposits(() -> bank.repeatable(this::lockedDeposit));
-  }
-
-  @Test
-  void call_afterAReadAtReadCommitted_isRight() {
-    assertDeposits(() -> bank.readCommitted(app.afterARead(this::lockedDeposit)));
+  void call_ofAReader_isRight() {
+    assertDeposits(() -> bank.inTransaction(() -> bank.reading(app::deposit)));
   }
 
   @Test
   void call_withATransactionOfItsOwn_isRight() {
     assertDeposits(
         () -> bank.repeatable(app.afterARead(() -> bank.lockedInNewTransaction(app::deposit))));
-  }
-
-  @Test
-  void call_thatBeginsATransactionUnderItsLock_isRight() {
-    Runnable call = () -> bank.onlyLocked(() -> bank.inNewTransaction(app::deposit));
-
-    assertDeposits(() -> bank.repeatable(app.afterARead(call)));
   }
 
   @Test
@@ -374,17 +285,13 @@ abstract class MistakesContract {
   @Test
   void call_inAReadOnlyTransaction_isRight() {
     assertThatNoException()
-        .isThrownBy(() -> bank.repeatableReadOnly(app.afterARead(() -> bank.locked(app::balance))));
+        .isThrownBy(
+            () -> bank.repeatableReadOnly(app.afterARead(() -> bank.onlyLocked(app::balance))));
   }
 
   @Test
-  void call_withinAFencedMethodBeforeItsFirstStatement_isRight() {
-    assertDeposits(() -> bank.fenced(() -> bank.repeatable(this::lockedDeposit)));
-  }
-
-  @Test
-  void loss_byDefault_commits() {
-    assertDeposits(() -> bank.locked(this::depositAndLoseLock));
+  void loss_byDefault_rollsBack() {
+    assertRolledBack(() -> bank.locked(this::depositAndLoseLock));
   }
 
   @Test

@@ -1,28 +1,21 @@
 package io.holdfast.lock.spring.mistakes;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.assertj.core.api.Assertions.fail;
 
 import io.holdfast.lock.LeaseLostException;
 import io.holdfast.lock.fencing.MySqlServer;
-import io.holdfast.lock.spring.internal.mistakes.Finding;
 import io.holdfast.lock.spring.mistakes.BankApplication.Access;
-import java.sql.Connection;
 import java.sql.ResultSet;
-import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.springframework.jdbc.core.ConnectionCallback;
 import org.springframework.jdbc.core.StatementCallback;
 
 /** Runs the contracts on a real MySQL server. */
@@ -112,27 +105,6 @@ class MySqlMistakesIT {
     }
   }
 
-  @Test
-  void snapshotBeforeTheLock_byDefault_losesAnUpdateAndSaysSo() {
-    try (BankApplication app = new BankApplication(url, Access.JDBC)) {
-      Runnable deposit = () -> app.bank.locked(app::deposit);
-
-      app.bank.inTransaction(
-          app.afterARead(
-              () -> {
-                CompletableFuture.runAsync(deposit).join();
-                deposit.run();
-              }));
-
-      assertThat(app.balance()).isOne();
-      assertThat(app.findings())
-          .singleElement()
-          .extracting(Finding::problem)
-          .asString()
-          .containsSubsequence("Bank.locked joins the transaction of", "Bank.inTransaction");
-    }
-  }
-
   /** With this option, the driver closes a stream for any other query. */
   @ParameterizedTest
   @ValueSource(strings = {"warn", "fail"})
@@ -147,7 +119,7 @@ class MySqlMistakesIT {
             statement.setFetchSize(Integer.MIN_VALUE);
             try (ResultSet rows = statement.executeQuery("SELECT id FROM account ORDER BY id")) {
               assertThat(rows.next()).isTrue();
-              app.bank.locked(() -> {});
+              app.bank.permitted(() -> {});
               app.bank.fencedRow(1, () -> {});
 
               assertThat(rows.next()).isTrue();
@@ -162,57 +134,7 @@ class MySqlMistakesIT {
                 app.jdbc.execute(stream);
               }));
 
-      assertThat(app.findings()).extracting(Finding::kind).contains("snapshot-before-lock");
-    }
-  }
-
-  @Test
-  void snapshot_afterATransactionThatHasSetItsOwnLevel_isStillFound() {
-    try (BankApplication app = new BankApplication(url, Access.JDBC)) {
-      Runnable work = app.afterARead(() -> app.bank.locked(app::deposit));
-      ConnectionCallback<Void> readCommitted =
-          connection -> {
-            connection.setTransactionIsolation(Connection.TRANSACTION_READ_COMMITTED);
-            return null;
-          };
-      app.bank.inTransaction(
-          () -> {
-            app.jdbc.execute(readCommitted);
-            work.run();
-          });
       assertThat(app.findings()).isEmpty();
-
-      app.bank.inTransaction(work);
-
-      assertThat(app.findings()).extracting(Finding::kind).containsExactly("snapshot-before-lock");
-    }
-  }
-
-  @Test
-  void call_atTheDefaultLevel_isRefusedBeforeItRuns() {
-    try (BankApplication app =
-        new BankApplication(url, Access.JDBC, "holdfast.lock.mistakes=fail")) {
-      Runnable call = () -> app.bank.locked(() -> fail("the method has run"));
-
-      assertThatIllegalStateException()
-          .isThrownBy(() -> app.bank.inTransaction(app.afterARead(call)))
-          .withMessageContaining("snapshot-before-lock");
-    }
-  }
-
-  @Test
-  void call_thatUsesTheOldSnapshotBesideAnInnerTransaction_onlyWarns() {
-    try (BankApplication app =
-        new BankApplication(url, Access.JDBC, "holdfast.lock.mistakes=fail")) {
-      Runnable withAuditLog =
-          () -> {
-            app.deposit();
-            app.bank.inNewTransaction(app::balance);
-          };
-
-      app.bank.inTransaction(app.afterARead(() -> app.bank.onlyLocked(withAuditLog)));
-
-      assertThat(app.findings()).extracting(Finding::kind).containsExactly("snapshot-before-lock");
     }
   }
 

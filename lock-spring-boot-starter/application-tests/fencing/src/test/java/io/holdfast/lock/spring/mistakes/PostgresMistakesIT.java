@@ -1,12 +1,10 @@
 package io.holdfast.lock.spring.mistakes;
 
-import static io.holdfast.lock.spring.mistakes.BankApplication.untilCompletion;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.holdfast.lock.LeaseLostException;
 import io.holdfast.lock.fencing.PostgresCluster;
-import io.holdfast.lock.spring.internal.mistakes.Finding;
 import io.holdfast.lock.spring.mistakes.BankApplication.Access;
 import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.AfterAll;
@@ -110,6 +108,14 @@ class PostgresMistakesIT {
     }
   }
 
+  @Nested
+  class LostUpdates extends LostUpdatesContract {
+    @Override
+    String url() {
+      return url;
+    }
+  }
+
   @ParameterizedTest
   @ValueSource(strings = {"warn", "fail", "off"})
   void firstCalls_duringACopy_leaveTheCopyAlone(String policy) {
@@ -122,9 +128,8 @@ class PostgresMistakesIT {
                     .unwrap(PGConnection.class)
                     .getCopyAPI()
                     .copyIn("COPY account FROM STDIN");
-            app.bank.locked(() -> {});
+            app.bank.permitted(() -> {});
             app.bank.fencedRow(1, () -> {});
-            untilCompletion(app.locks.reentrantLock("code"), () -> {});
             byte[] row = "3\t0\n".getBytes(StandardCharsets.UTF_8);
             rows.writeToCopy(row, 0, row.length);
             return rows.endCopy();
@@ -133,42 +138,6 @@ class PostgresMistakesIT {
       app.bank.inTransaction(app.afterARead(() -> assertThat(app.jdbc.execute(copy)).isOne()));
 
       assertThat(app.findings()).isEmpty();
-    }
-  }
-
-  private static Runnable atRepeatableRead(BankApplication app, Runnable work) {
-    return () -> {
-      app.jdbc.execute("SET TRANSACTION ISOLATION LEVEL REPEATABLE READ");
-      work.run();
-    };
-  }
-
-  @Test
-  void levelOfOneTransaction_isNotTakenForTheDefault() {
-    try (BankApplication app = new BankApplication(url, Access.JDBC)) {
-      app.bank.inTransaction(
-          atRepeatableRead(app, app.afterARead(() -> app.bank.locked(app::deposit))));
-
-      app.bank.inTransaction(app.afterARead(() -> app.bank.onlyLocked(app::deposit)));
-
-      assertThat(app.findings())
-          .singleElement()
-          .extracting(Finding::place)
-          .asString()
-          .contains("Bank.locked@");
-    }
-  }
-
-  @Test
-  void levelOfOneTransaction_afterTheDefaultLevel_onlyWarns() {
-    try (BankApplication app =
-        new BankApplication(url, Access.JDBC, "holdfast.lock.mistakes=fail")) {
-      Runnable work = app.afterARead(() -> app.bank.locked(app::deposit));
-      app.bank.inTransaction(work);
-
-      app.bank.inTransaction(atRepeatableRead(app, work));
-
-      assertThat(app.findings()).extracting(Finding::kind).containsExactly("snapshot-before-lock");
     }
   }
 

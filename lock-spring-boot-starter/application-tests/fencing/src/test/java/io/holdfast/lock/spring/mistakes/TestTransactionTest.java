@@ -2,6 +2,7 @@ package io.holdfast.lock.spring.mistakes;
 
 import static io.holdfast.lock.spring.mistakes.BankApplication.under;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 import io.holdfast.lock.LockClient;
 import io.holdfast.lock.spring.internal.mistakes.Finding;
@@ -20,8 +21,10 @@ import org.springframework.context.annotation.Import;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.test.annotation.Commit;
 import org.springframework.test.context.transaction.TestTransaction;
+import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.annotation.Isolation;
 import org.springframework.transaction.annotation.Transactional;
+import org.springframework.transaction.support.TransactionTemplate;
 
 /** The transaction of a test is not the application's, even if it commits. */
 @SpringBootTest(
@@ -79,18 +82,58 @@ class TestTransactionTest {
   }
 
   @Test
-  void unlock_inATransactionalMethod_isReported() {
-    assertThat(placesOf(() -> bank.inTransaction(this::lockAndUnlock)))
-        .singleElement()
-        .asString()
-        .endsWith("Bank.inTransaction");
+  void lockInCode_inATransactionalMethod_isRefused() {
+    assertRefusedIn("inTransaction", () -> bank.inTransaction(this::lockAndUnlock));
   }
 
   @Test
-  void unlock_inANewTransaction_isReported() {
-    assertThat(placesOf(() -> bank.inNewTransaction(this::lockAndUnlock)))
-        .singleElement()
-        .asString()
-        .endsWith("Bank.inNewTransaction");
+  void lockInCode_inANewTransaction_isRefused() {
+    assertRefusedIn("inNewTransaction", () -> bank.inNewTransaction(this::lockAndUnlock));
+  }
+
+  @Test
+  void annotatedMethod_inATransactionalMethod_isRefused() {
+    assertRefusedIn("inTransaction", () -> bank.inTransaction(this::callLocked));
+  }
+
+  /** The test's transaction keeps the lock of the first call, which production does not. */
+  @Test
+  void annotatedMethod_inATransactionalMethod_isRefusedAlsoAfterARightCall() {
+    callLocked();
+
+    assertRefusedIn("inTransaction", () -> bank.inTransaction(this::callLocked));
+  }
+
+  @Test
+  void annotatedMethod_behindAReadOnlyMethod_isRefusedForTheOutermostMethod() {
+    Runnable call = () -> bank.onlyLocked(() -> {});
+
+    assertRefusedIn("inTransaction", () -> bank.inTransaction(() -> bank.readOnly(call)));
+  }
+
+  @Test
+  void nestedCallsForOneLock_areRight_alsoTheSecondTime() {
+    Runnable nested = () -> bank.locked(this::callLocked);
+
+    assertThat(placesOf(() -> List.of(nested, nested).forEach(Runnable::run))).isEmpty();
+  }
+
+  /** The template may be read-only, or belong to the test. */
+  @Test
+  void annotatedMethod_inATemplate_onlyWarns(@Autowired PlatformTransactionManager manager) {
+    TransactionTemplate template = new TransactionTemplate(manager);
+
+    assertThat(placesOf(() -> template.executeWithoutResult(any -> callLocked()))).hasSize(1);
+  }
+
+  private void callLocked() {
+    bank.locked(() -> {});
+  }
+
+  private void assertRefusedIn(String owner, Runnable work) {
+    TestTransaction.flagForRollback();
+    assertThatIllegalStateException()
+        .isThrownBy(work::run)
+        .withMessageContaining("inside the transaction of " + Bank.class.getName() + "." + owner);
   }
 }

@@ -20,15 +20,24 @@ import reactor.core.publisher.Mono
 open class SuspendingAccounts {
 
     @Transactional
-    @DistributedLock(name = "account", key = ["#{#id}"], waitTime = "0s")
+    @DistributedLock(name = "account", key = ["#{#id}"], waitTime = "0s", allowInTransaction = true)
     open suspend fun single(id: Int, work: Mono<Int>): Int? = work.awaitSingleOrNull()
 
     @Transactional
-    @DistributedLock(name = "account", key = ["#{#id}"], waitTime = "0s")
+    @DistributedLock(name = "account", key = ["#{#id}"], waitTime = "0s", allowInTransaction = true)
     open fun many(id: Int, work: Flux<Int>): Flow<Int> = flow { work.asFlow().collect { emit(it) } }
 
-    @DistributedLock(name = "account", key = ["#{#id}"], waitTime = "0s")
+    @DistributedLock(name = "account", key = ["#{#id}"], waitTime = "0s", allowInTransaction = true)
     open suspend fun undeclared(id: Int, work: Mono<Int>): Int? = work.awaitSingleOrNull()
+
+    @Transactional
+    @DistributedLock(name = "account", key = ["#{#id}"], waitTime = "0s")
+    open suspend fun strict(id: Int, work: Mono<Int>): Int? = work.awaitSingleOrNull()
+
+    @Transactional
+    @DistributedLock(name = "account", key = ["#{#id}"], waitTime = "0s")
+    open suspend fun concurrentlyUnderLock(id: Int, calls: List<Mono<Int>>): Int =
+        concurrently(calls)
 
     @Transactional
     open suspend fun concurrently(calls: List<Mono<Int>>): Int = coroutineScope {
@@ -46,6 +55,12 @@ class AccountCalls(private val bean: SuspendingAccounts) {
     fun first(id: Int, work: Flux<Int>) = call { bean.many(id, work).first() }
 
     fun undeclared(id: Int, work: Mono<Int>) = call { bean.undeclared(id, work) }
+
+    fun strict(id: Int, work: Mono<Int>) = call { bean.strict(id, work) }
+
+    fun concurrentlyUnderLock(id: Int, calls: List<Mono<Int>>) = call {
+        bean.concurrentlyUnderLock(id, calls)
+    }
 
     fun concurrently(calls: List<Mono<Int>>) = call { bean.concurrently(calls) }
 

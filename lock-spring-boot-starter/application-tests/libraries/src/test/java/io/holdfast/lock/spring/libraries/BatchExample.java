@@ -16,8 +16,12 @@ import org.springframework.transaction.interceptor.TransactionAttribute;
  *
  * <h2>Settings</h2>
  *
- * <p>If a lock is busy, or is lost with {@code fail-on-loss}, the chunk rolls back and the job
- * fails. A restart then continues with that chunk. This needs three settings:
+ * <p>The step begins its transaction before it calls the writer. So the writer needs {@code
+ * allowInTransaction}, and the step needs the {@code transactionAttribute} of {@link
+ * #readCommitted}.
+ *
+ * <p>If a lock is busy or lost, the chunk rolls back and the job fails. A restart then continues
+ * with that chunk. This needs three settings:
  *
  * <ul>
  *   <li>Give the step your {@code transactionManager}. Without it, Batch 6 rolls nothing back.
@@ -40,15 +44,15 @@ import org.springframework.transaction.interceptor.TransactionAttribute;
  *       JpaCursorItemReader}, and load the entity by its ID in the writer.
  *   <li>On MySQL and MariaDB, a transaction sees all rows as they were at its first read. A paging
  *       reader such as {@code JdbcPagingItemReader} makes that first read, so the writer sees the
- *       rows as they were before the lock. If the step uses JDBC, give it the {@code
- *       transactionAttribute} of {@link #readCommitted}. A {@code JpaPagingItemReader} is not
- *       affected, because it reads in a transaction of its own.
+ *       rows as they were before the lock. {@link #readCommitted} prevents that. A {@code
+ *       JpaPagingItemReader} is not affected, because it reads in a transaction of its own.
  * </ul>
  *
  * <h2>Tasklets</h2>
  *
- * <p>A tasklet runs in a transaction, so it keeps every lock until it returns. To release each lock
- * sooner, give its step a transaction attribute with the propagation {@code NOT_SUPPORTED}.
+ * <p>A tasklet runs in a transaction, so its locks need the permission too, and are held until it
+ * returns. To avoid both, give its step a transaction attribute with the propagation {@code
+ * NOT_SUPPORTED}.
  */
 final class BatchExample {
 
@@ -80,7 +84,10 @@ final class BatchExample {
      * because {@code #chunk} alone would name the wrong locks.
      */
     @Override
-    @DistributedLock(name = "account", key = "#{#chunk.items.![account]}")
+    @DistributedLock(
+        name = "account",
+        key = "#{#chunk.items.![account]}",
+        allowInTransaction = true)
     public void write(Chunk<? extends Payment> chunk) {
       for (Payment payment : chunk) {
         accounts.store(payment.account(), accounts.balance(payment.account()) + payment.amount());

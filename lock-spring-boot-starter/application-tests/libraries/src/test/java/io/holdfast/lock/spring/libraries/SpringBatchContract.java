@@ -96,23 +96,21 @@ abstract class SpringBatchContract extends LockFixture {
   @Test
   void lockedWriter_inConcurrentMultiThreadedSteps_losesNoUpdate() {
     addPayments(PAYMENTS);
-    application
-        .withPropertyValues("holdfast.lock.mistakes=fail")
-        .run(
-            context -> {
-              Function<StepBuilder, Step> step =
-                  steps ->
-                      payments(steps, context)
-                          .processor(payment -> payment)
-                          .taskExecutor(new SimpleAsyncTaskExecutor())
-                          .transactionAttribute(BatchExample.readCommitted())
-                          .build();
+    application.run(
+        context -> {
+          Function<StepBuilder, Step> step =
+              steps ->
+                  payments(steps, context)
+                      .processor(payment -> payment)
+                      .taskExecutor(new SimpleAsyncTaskExecutor())
+                      .transactionAttribute(BatchExample.readCommitted())
+                      .build();
 
-              Stream.generate(() -> onNewThread(() -> run(step)))
-                  .limit(3)
-                  .toList()
-                  .forEach(CompletableFuture::join);
-            });
+          Stream.generate(() -> onNewThread(() -> run(step)))
+              .limit(3)
+              .toList()
+              .forEach(CompletableFuture::join);
+        });
 
     assertThat(total()).isEqualTo(3 * PAYMENTS);
   }
@@ -204,7 +202,6 @@ abstract class SpringBatchContract extends LockFixture {
   void lostLease_rollsTheChunkBackAndFailsTheJob() {
     addPayments(1);
     application
-        .withPropertyValues("holdfast.lock.fail-on-loss=true")
         .withBean(JdbcTransactionManager.class, () -> transactions)
         .run(
             context -> {

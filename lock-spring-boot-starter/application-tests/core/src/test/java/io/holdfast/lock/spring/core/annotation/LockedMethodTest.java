@@ -222,7 +222,11 @@ class LockedMethodTest extends LockFixture {
 
   private static ApplicationContextRunner shopping() {
     return application()
-        .withPropertyValues("shop.lock=configured", "shop.wait=2s")
+        .withPropertyValues(
+            "shop.lock=configured",
+            "shop.wait=2s",
+            "holdfast.lock.accepted-mistakes=self-call:%s.callsItself"
+                .formatted(Shop.class.getName()))
         .withBean("tenant", Tenant.class)
         .withBean(Shop.class)
         .withBean(Nesting.class)

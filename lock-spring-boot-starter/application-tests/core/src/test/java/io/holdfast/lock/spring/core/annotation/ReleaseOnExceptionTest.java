@@ -27,7 +27,12 @@ import reactor.core.publisher.Mono;
 class ReleaseOnExceptionTest extends LockFixture {
 
   @Retention(RetentionPolicy.RUNTIME)
-  @DistributedLock(name = "form", key = "#{#p0}", minHold = "1h", releaseOnException = true)
+  @DistributedLock(
+      name = "form",
+      key = "#{#p0}",
+      minHold = "1h",
+      releaseOnException = true,
+      allowInTransaction = true)
   @interface Guarded {}
 
   static class Forms {

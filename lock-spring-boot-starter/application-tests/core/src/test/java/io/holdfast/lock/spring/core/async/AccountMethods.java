@@ -7,7 +7,10 @@ import org.springframework.transaction.annotation.Transactional;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
-/** Methods that run the given work under the lock of an account, with a wait time of zero. */
+/**
+ * Methods that run the given work under the lock of an account, with a wait time of zero. They are
+ * permitted inside a transaction.
+ */
 interface AccountMethods {
 
   /** Runs the work in a transaction. */
@@ -25,24 +28,42 @@ interface AccountMethods {
   /** Makes the calls at the same time, in one transaction. Has no lock of its own. */
   Mono<Integer> concurrently(List<Mono<Integer>> calls);
 
+  /** Runs the work in a transaction. Unlike the other methods, has no permission. */
+  Mono<Integer> strict(int id, Mono<Integer> work);
+
+  /** Makes the calls at the same time, under the lock and in one transaction. */
+  Mono<Integer> concurrentlyUnderLock(int id, List<Mono<Integer>> calls);
+
   /** The bean with publishers. */
   class Publishers {
 
     @Transactional
-    @DistributedLock(name = "account", key = "#{#id}", waitTime = "0s")
+    @DistributedLock(name = "account", key = "#{#id}", waitTime = "0s", allowInTransaction = true)
     public Mono<Integer> single(int id, Mono<Integer> work) {
       return work;
     }
 
     @Transactional
-    @DistributedLock(name = "account", key = "#{#id}", waitTime = "0s")
+    @DistributedLock(name = "account", key = "#{#id}", waitTime = "0s", allowInTransaction = true)
     public Flux<Integer> many(int id, Flux<Integer> work) {
       return work;
     }
 
-    @DistributedLock(name = "account", key = "#{#id}", waitTime = "0s")
+    @DistributedLock(name = "account", key = "#{#id}", waitTime = "0s", allowInTransaction = true)
     public Mono<Integer> undeclared(int id, Mono<Integer> work) {
       return work;
+    }
+
+    @Transactional
+    @DistributedLock(name = "account", key = "#{#id}", waitTime = "0s")
+    public Mono<Integer> strict(int id, Mono<Integer> work) {
+      return work;
+    }
+
+    @Transactional
+    @DistributedLock(name = "account", key = "#{#id}", waitTime = "0s")
+    public Mono<Integer> concurrentlyUnderLock(int id, List<Mono<Integer>> calls) {
+      return concurrently(calls);
     }
 
     @Transactional
@@ -78,6 +99,16 @@ interface AccountMethods {
     public Mono<Integer> concurrently(List<Mono<Integer>> calls) {
       return bean.concurrently(calls);
     }
+
+    @Override
+    public Mono<Integer> strict(int id, Mono<Integer> work) {
+      return bean.strict(id, work);
+    }
+
+    @Override
+    public Mono<Integer> concurrentlyUnderLock(int id, List<Mono<Integer>> calls) {
+      return bean.concurrentlyUnderLock(id, calls);
+    }
   }
 
   /** Calls the suspending functions and flows. */
@@ -106,6 +137,16 @@ interface AccountMethods {
     @Override
     public Mono<Integer> concurrently(List<Mono<Integer>> calls) {
       return bean.concurrently(calls);
+    }
+
+    @Override
+    public Mono<Integer> strict(int id, Mono<Integer> work) {
+      return bean.strict(id, work);
+    }
+
+    @Override
+    public Mono<Integer> concurrentlyUnderLock(int id, List<Mono<Integer>> calls) {
+      return bean.concurrentlyUnderLock(id, calls);
     }
   }
 }

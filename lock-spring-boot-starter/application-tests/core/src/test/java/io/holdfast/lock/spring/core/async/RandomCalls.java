@@ -16,8 +16,8 @@ import reactor.core.publisher.Mono;
 
 /**
  * A random program of one caller, composed of locked and transactional calls. Each call makes a
- * deposit. The program stays within what the manual promises: calls run concurrently only within a
- * transaction, and nested calls lock the accounts in ascending order.
+ * deposit. The program stays within what the manual promises: each call starts after the previous
+ * one, and nested calls lock the accounts in ascending order.
  */
 final class RandomCalls {
 
@@ -92,7 +92,7 @@ final class RandomCalls {
       return inTurn(calls).then("transactional()", parts.operator()::transactional);
     }
     return new Call(
-        "flatMap" + calls, parts.methods().concurrently(calls.stream().map(Call::work).toList()));
+        "declared" + calls, parts.methods().concurrently(List.of(inTurn(calls).work())));
   }
 
   private static Call inTurn(List<Call> calls) {

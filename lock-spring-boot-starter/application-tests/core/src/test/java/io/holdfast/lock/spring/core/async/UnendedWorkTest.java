@@ -30,7 +30,7 @@ import reactor.core.publisher.Mono;
 class UnendedWorkTest extends LockFixture {
 
   static class Work {
-    @DistributedLock(name = "work", key = "#{#id}")
+    @DistributedLock(name = "work", key = "#{#id}", allowInTransaction = true)
     public <T> Flux<T> locked(int id, Flux<T> work) {
       return work;
     }
@@ -40,7 +40,7 @@ class UnendedWorkTest extends LockFixture {
       return work;
     }
 
-    @DistributedLock(name = "work", key = "#{#id}", maxHold = "500ms")
+    @DistributedLock(name = "work", key = "#{#id}", maxHold = "500ms", allowInTransaction = true)
     public <T> Flux<T> limited(int id, Flux<T> work) {
       return work;
     }

@@ -231,6 +231,7 @@ abstract class LossAtReleaseContract {
       recording.start();
       LockFixture.bare()
           .withPropertyValues("holdfast.lock.redis.uri=" + uri, "holdfast.lock.fail-on-loss=true")
+          .withPropertyValues("holdfast.lock.accepted-mistakes=mixed-kinds:" + NAME)
           .withBean(MeterRegistry.class, () -> meters)
           .withBean(Service.class)
           .withBean("job", JobHolderTest.Service.class)

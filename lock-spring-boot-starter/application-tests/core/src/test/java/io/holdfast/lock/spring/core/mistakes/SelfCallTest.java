@@ -217,6 +217,7 @@ class SelfCallTest extends LockFixture {
     List<Finding> found = new ArrayList<>();
     application()
         .withConfiguration(AutoConfigurations.of(AopAutoConfiguration.class))
+        .withPropertyValues("holdfast.lock.mistakes=warn")
         .withUserConfiguration(beans)
         .run(context -> found.addAll(context.getBean(Mistakes.class).findings()));
     return found;
@@ -253,5 +254,13 @@ class SelfCallTest extends LockFixture {
   @Test
   void callsThatHaveTheirLock_areNotReported() {
     assertThat(findingsOf(Right.class, RightAsAWhole.class, RightByOverride.class)).isEmpty();
+  }
+
+  @Test
+  void callOnThis_byDefault_failsTheStart() {
+    application()
+        .withConfiguration(AutoConfigurations.of(AopAutoConfiguration.class))
+        .withUserConfiguration(Wrong.class)
+        .run(context -> assertThat(context).getFailure().hasMessageContaining("=self-call:"));
   }
 }

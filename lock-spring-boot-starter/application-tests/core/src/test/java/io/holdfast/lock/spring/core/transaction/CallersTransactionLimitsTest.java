@@ -40,7 +40,7 @@ class CallersTransactionLimitsTest extends LockFixture {
   }
 
   static class Stock {
-    @DistributedLock(LOCK)
+    @DistributedLock(name = LOCK, allowInTransaction = true)
     public void locked(Runnable work) {
       work.run();
     }

@@ -2,7 +2,6 @@ package io.holdfast.lock.spring.core.transaction;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.holdfast.lock.LockTimeoutException;
 import io.holdfast.lock.spring.DistributedLock;
 import io.holdfast.lock.spring.core.LockFixture;
 import io.holdfast.lock.spring.core.transaction.TransactionScopeTest.Nestable;
@@ -24,7 +23,7 @@ import org.springframework.transaction.annotation.Transactional;
 
 /**
  * A ported aspect, which locks an item and reserves it in a transaction of its own, and two orders
- * with the same items in opposite orders. The tests follow docs/migration/own-lock.md.
+ * with the same items in opposite orders.
  */
 @Tag("ci")
 class OwnTransactionInsideTest extends LockFixture {
@@ -74,9 +73,8 @@ class OwnTransactionInsideTest extends LockFixture {
     threads.shutdownNow();
   }
 
-  private static ApplicationContextRunner shop(String... properties) {
+  private static ApplicationContextRunner shop() {
     return application()
-        .withPropertyValues(properties)
         .withUserConfiguration(Transactions.class)
         .withBean(PlatformTransactionManager.class, Nestable::new)
         .withBean(Stock.class)
@@ -104,16 +102,6 @@ class OwnTransactionInsideTest extends LockFixture {
   }
 
   @Test
-  void callsInATransaction_keepTheirLocks_andDeadlock() {
-    List<Throwable> failures =
-        order(
-            shop("holdfast.lock.wait-time=300ms"),
-            (orders, items) -> orders.inTransaction(items, bothOrders::arriveAndAwaitAdvance));
-
-    assertThat(failures).isNotEmpty().hasOnlyElementsOfType(LockTimeoutException.class);
-  }
-
-  @Test
   void multiLockOnTheOuterMethod_preventsTheDeadlock() {
     Runnable holdsBoth = () -> assertThat(isFree("item:a") || isFree("item:b")).isFalse();
 
@@ -131,10 +119,10 @@ class OwnTransactionInsideTest extends LockFixture {
   }
 
   @Test
-  void insideTransactionWarn_preventsTheDeadlock() {
+  void callsInATransaction_releaseAtTheirOwnEnd_andDoNotDeadlock() {
     assertThat(
             order(
-                shop("holdfast.lock.annotation.inside-transaction=warn"),
+                shop(),
                 (orders, items) -> orders.inTransaction(items, bothOrders::arriveAndAwaitAdvance)))
         .isEmpty();
   }

@@ -132,7 +132,7 @@ class DatabaseAdviceTest {
   }
 
   @Test
-  void insideTransactionFail_refusesOnlyTheCallerThatBeginsFirst() {
+  void lockAndTransaction_areRefusedOnlyIfTheTransactionBeginsFirst() {
     run(
         primary,
         (service, admin) -> {
@@ -140,8 +140,7 @@ class DatabaseAdviceTest {
 
           assertThatThrownBy(() -> service.begin(call)).isInstanceOf(IllegalStateException.class);
           service.lockThenBegin(call);
-        },
-        "holdfast.lock.annotation.inside-transaction=fail");
+        });
   }
 
   @ParameterizedTest

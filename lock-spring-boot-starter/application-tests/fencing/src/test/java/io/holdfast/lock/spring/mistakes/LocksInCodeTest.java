@@ -4,9 +4,11 @@ import static io.holdfast.lock.spring.mistakes.BankApplication.afterCommit;
 import static io.holdfast.lock.spring.mistakes.BankApplication.under;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatNoException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.holdfast.lock.Lease;
+import io.holdfast.lock.LeaseLostException;
 import io.holdfast.lock.LockClient;
 import io.holdfast.lock.redis.RedisLocks;
 import io.holdfast.lock.spring.integration.HoldfastLockRegistry;
@@ -30,14 +32,14 @@ import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
 
-/** Which releases within a transaction are reported, and how. */
+/** Which locks in code are reported within a transaction, and how. */
 @ExtendWith(OutputCaptureExtension.class)
 @SuppressWarnings("LockNotBeforeTry") // Each test needs an unlock of its own, as its place.
 @Tag("ci")
-class ReleaseBeforeCommitTest {
+class LocksInCodeTest {
 
   private static final String URL = "jdbc:h2:mem:releases;DB_CLOSE_DELAY=-1";
-  private static final String HERE = ReleaseBeforeCommitTest.class.getName();
+  private static final String HERE = LocksInCodeTest.class.getName();
 
   private static BankApplication app;
 
@@ -48,7 +50,7 @@ class ReleaseBeforeCommitTest {
 
   @BeforeAll
   static void start() {
-    app = new BankApplication(URL, Access.JDBC);
+    app = new BankApplication(URL, Access.JDBC, "holdfast.lock.mistakes=warn");
   }
 
   @AfterAll
@@ -94,11 +96,10 @@ class ReleaseBeforeCommitTest {
     }
 
     assertThat(output)
-        .containsOnlyOnce("releases lock")
+        .containsOnlyOnce("requests lock")
         .containsPattern(
-            "haveOneWarning\\(ReleaseBeforeCommitTest.java:\\d+\\) releases lock 'order:0' before"
-                + " its")
-        .contains("mistakes=release-before-commit:" + HERE + ".manyNames_haveOneWarning");
+            "haveOneWarning\\(LocksInCodeTest.java:\\d+\\) requests lock 'order:0' inside" + " its")
+        .contains("mistakes=lock-in-transaction:" + HERE + ".manyNames_haveOneWarning");
   }
 
   @Test
@@ -110,13 +111,15 @@ class ReleaseBeforeCommitTest {
   }
 
   @Test
-  void close_isReported() {
+  void acquire_isReported() {
     assertReported(() -> locks.lock("a").acquire().close());
   }
 
   @Test
-  void releaseAsync_isReported() {
-    assertReported(() -> locks.lock("a").acquire().releaseAsync());
+  void releaseAsync_ofAnOlderLease_isReported() throws InterruptedException {
+    Lease older = locks.lock("a").acquire();
+
+    assertReported(() -> older.releaseAsync());
   }
 
   @Test
@@ -135,14 +138,17 @@ class ReleaseBeforeCommitTest {
   }
 
   @Test
-  void registry_isReported() {
-    Lock registered = new HoldfastLockRegistry(locks).obtain("a");
+  void registry_onlyWarns() {
+    try (BankApplication strict = new BankApplication(URL, Access.JDBC)) {
+      Lock registered = new HoldfastLockRegistry(strict.locks).obtain("a");
 
-    assertReported(
-        () -> {
-          registered.lock();
-          registered.unlock();
-        });
+      strict.bank.inTransaction(() -> under(registered, strict::deposit));
+
+      assertThat(strict.findings())
+          .extracting(Finding::kind)
+          .containsExactly("lock-in-transaction");
+      assertThat(strict.balance()).isOne();
+    }
   }
 
   @Test
@@ -160,7 +166,7 @@ class ReleaseBeforeCommitTest {
   }
 
   @Test
-  void release_afterARestartOfTheContext_isReported() {
+  void acquire_afterARestartOfTheContext_isReported() {
     app.context.stop();
     app.context.start();
 
@@ -175,19 +181,10 @@ class ReleaseBeforeCommitTest {
   }
 
   @Test
-  void release_afterAnInnerTransactionBeforeTheLock_isReported() {
-    assertReported(
-        () -> {
-          bank.inNewTransaction(app::deposit);
-          locks.lock("a").acquire().close();
-        });
-  }
-
-  @Test
   void unlock_inBeforeCompletion_isReported() {
+    lock.lock();
     assertReported(
         () -> {
-          lock.lock();
           TransactionSynchronizationManager.registerSynchronization(
               new TransactionSynchronization() {
                 @Override
@@ -200,9 +197,9 @@ class ReleaseBeforeCommitTest {
 
   @Test
   void unlock_inAfterCompletion_isRight() {
+    lock.lock();
     commit(
         () -> {
-          lock.lock();
           TransactionSynchronizationManager.registerSynchronization(
               new TransactionSynchronization() {
                 @Override
@@ -236,8 +233,14 @@ class ReleaseBeforeCommitTest {
   }
 
   @Test
-  void rollback_isNotReported() {
-    template().executeWithoutResult(status -> under(lock, status::setRollbackOnly));
+  void unlock_beforeARollback_isNotReported() {
+    lock.lock();
+    template()
+        .executeWithoutResult(
+            status -> {
+              lock.unlock();
+              status.setRollbackOnly();
+            });
 
     assertThat(places()).isEmpty();
   }
@@ -257,10 +260,11 @@ class ReleaseBeforeCommitTest {
   }
 
   @Test
-  void closeAfterReleaseAfter_isRight() {
+  void closeAfterReleaseAfter_isRight() throws InterruptedException {
+    Lease lease = locks.lock("kept").acquire();
     commit(
         () -> {
-          try (Lease lease = locks.lock("kept").acquire()) {
+          try (lease) {
             lease.releaseAfter(Duration.ofHours(1));
           }
         });
@@ -286,24 +290,61 @@ class ReleaseBeforeCommitTest {
   }
 
   @Test
-  void multiLock_thatGivesUpItsFirstPart_isRight() throws InterruptedException {
+  void asynchronousMultiLock_thatGivesUpItsFirstPart_isRight() throws InterruptedException {
     locks
         .lock("b")
         .withLease(
             held ->
                 commit(
-                    () -> assertThat(locks.multiLock(List.of("a", "b")).tryAcquire()).isEmpty()));
+                    () ->
+                        assertThat(
+                                locks
+                                    .multiLock(List.of("a", "b"))
+                                    .tryAcquireAsync(Duration.ZERO)
+                                    .toCompletableFuture()
+                                    .join())
+                            .isEmpty()));
 
     assertThat(places()).isEmpty();
   }
 
   @Test
-  void annotationThatIsToldToReleaseEarly_hasOnlyItsOwnWarning() {
-    try (BankApplication early =
-        new BankApplication(URL, Access.JDBC, "holdfast.lock.annotation.inside-transaction=warn")) {
-      early.bank.inTransaction(() -> early.bank.locked(early::deposit));
+  void annotatedMethod_thatReleasesAfterItsOwnTransaction_isRight() {
+    assertThat(commit(() -> bank.lockedInNewTransaction(app::deposit))).isEmpty();
+  }
 
-      assertThat(early.findings()).isEmpty();
+  @Test
+  void loss_withFailOnLossFalse_commits() {
+    try (BankApplication lenient =
+        new BankApplication(URL, Access.JDBC, "holdfast.lock.fail-on-loss=false")) {
+      Runnable work =
+          () -> {
+            lenient.deposit();
+            lenient.loseLock();
+          };
+
+      assertThatThrownBy(
+              () ->
+                  under(
+                      lenient.locks.reentrantLock("account"),
+                      () -> lenient.bank.inTransaction(work)))
+          .isInstanceOf(LeaseLostException.class);
+
+      assertThat(lenient.balance()).isOne();
+    }
+  }
+
+  @Test
+  void bareLeases_thatAreLostTogether_failOneTransaction() throws InterruptedException {
+    try (Lease first = locks.lock("a").acquire();
+        Lease second = locks.lock("b").acquire()) {
+      locks.admin().forceRelease(first.lockName());
+      locks.admin().forceRelease(second.lockName());
+
+      bank.readOnly(app::balance);
+      assertThatThrownBy(() -> bank.inTransaction(app::deposit))
+          .isInstanceOf(LeaseLostException.class);
+      assertThatNoException().isThrownBy(() -> bank.inTransaction(app::deposit));
     }
   }
 
