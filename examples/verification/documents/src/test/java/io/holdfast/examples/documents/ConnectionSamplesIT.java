@@ -105,7 +105,6 @@ class ConnectionSamplesIT {
             .bindOrCreate("holdfast.lock", LockProperties.class);
 
     assertThat(properties.keyPrefix()).isEqualTo("shop");
-    assertThat(properties.failOnLoss()).isTrue();
     assertThat(properties.redlock().nodes()).hasSize(3);
   }
 

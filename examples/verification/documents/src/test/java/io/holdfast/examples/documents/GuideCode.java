@@ -29,7 +29,7 @@ final class GuideCode {
 
     @Transactional
     @DistributedLock(name = "account", key = "#{#id}", failOnLoss = false)
-    public void depositWithTheDefaults(long id) {
+    public void depositDespiteALoss(long id) {
       work.run();
     }
 
@@ -50,18 +50,6 @@ final class GuideCode {
   record InCode(LockClient locks, TransactionTemplate transactionTemplate, Accounts accounts) {
 
     void close(long id) throws InterruptedException {
-      locks
-          .lock("account:" + id)
-          .withLease(
-              lease ->
-                  transactionTemplate.executeWithoutResult(
-                      status -> {
-                        accounts.close(id);
-                        lease.ensureHeld(); // rolls back after a loss
-                      }));
-    }
-
-    void closeWithoutTheCheck(long id) throws InterruptedException {
       locks
           .lock("account:" + id)
           .withLease(

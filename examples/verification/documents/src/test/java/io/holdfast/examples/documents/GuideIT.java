@@ -98,9 +98,9 @@ class GuideIT {
   }
 
   @Test
-  void lockedTransaction_withoutFailOnLoss_commitsAfterANoticedLoss() {
+  void lockedTransaction_withFailOnLossFalse_commitsAfterANoticedLoss() {
     instances.assertOutcomes(
-        instance -> instance.getBean(Bank.class).depositWithTheDefaults(42),
+        instance -> instance.getBean(Bank.class).depositDespiteALoss(42),
         """
         event        | exception | runs | commits
         LOSS_NOTICED | none      | 2    | 2
@@ -134,16 +134,6 @@ class GuideIT {
         THROWS         | IllegalStateException    | 1    | 0
         STOP           | none                     | 1    | 1
         CRASH          | none                     | 2    | 1
-        """);
-  }
-
-  @Test
-  void lockInCode_withoutEnsureHeld_commitsAfterANoticedLoss() {
-    instances.assertOutcomes(
-        instance -> instance.getBean(InCode.class).closeWithoutTheCheck(42),
-        """
-        event        | exception          | runs | commits
-        LOSS_NOTICED | LeaseLostException | 2    | 2
         """);
   }
 
@@ -211,7 +201,7 @@ class GuideIT {
         event        | exception                | runs | commits
         BUSY         | LockTimeoutException     | 1    | 1
         REDIS_DOWN   | LockUnavailableException | 0    | 0
-        LOSS_NOTICED | LeaseLostException       | 2    | 2
+        LOSS_NOTICED | none                     | 2    | 2
         REPEATED     | LockTimeoutException     | 1    | 1
         STOP         | none                     | 1    | 1
         CRASH        | none                     | 2    | 2
@@ -305,33 +295,33 @@ class GuideIT {
     }
   }
 
-  /** Follows the advice for a limit that may be exceeded briefly. */
-  static class TolerantPlaces {
+  /** Fails if its limit may have been exceeded. */
+  static class StrictPlaces {
     @Autowired GuideCode.Geocoder geocoder;
 
-    @DistributedLock(name = "geocoder", kind = LockKind.PERMIT, permits = 5, failOnLoss = false)
+    @DistributedLock(name = "geocoder", kind = LockKind.PERMIT, permits = 5, failOnLoss = true)
     public void find(String address) {
       geocoder.find(address);
     }
   }
 
   @Test
-  void semaphore_whosePermitIsLost_failsTheFinishedCallUnlessFailOnLossIsOff() {
+  void semaphore_whosePermitIsLost_failsTheFinishedCallOnlyWithFailOnLoss() {
     // Only a renewal notices the loss of a permit.
     try (var renewing =
         new TwoInstancesFixture(
             List.of("holdfast.lock.lease-time=6s"),
             GuideCode.Geocoder.class,
             Places.class,
-            TolerantPlaces.class)) {
+            StrictPlaces.class)) {
       renewing.assertOutcomes(
-          instance -> instance.getBean(Places.class).find("Berlin"),
+          instance -> instance.getBean(StrictPlaces.class).find("Berlin"),
           """
           event        | exception          | runs | commits
           LOSS_NOTICED | LeaseLostException | 2    | 2
           """);
       renewing.assertOutcomes(
-          instance -> instance.getBean(TolerantPlaces.class).find("Berlin"),
+          instance -> instance.getBean(Places.class).find("Berlin"),
           """
           event        | exception | runs | commits
           LOSS_NOTICED | none      | 2    | 2

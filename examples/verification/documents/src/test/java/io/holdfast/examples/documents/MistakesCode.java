@@ -145,16 +145,6 @@ final class MistakesCode {
     }
   }
 
-  static class FailOnLoss {
-    @Autowired Accounts accounts;
-
-    @DistributedLock(name = "account", key = "#{#id}", failOnLoss = true)
-    @Transactional
-    public void deposit(long id, int amount) {
-      accounts.store(id, accounts.balance(id) + amount);
-    }
-  }
-
   static class TwoKinds {
     @Autowired Accounts accounts;
 

@@ -11,7 +11,6 @@ import io.holdfast.examples.documents.MistakesCode.Bank;
 import io.holdfast.examples.documents.MistakesCode.CacheFirst;
 import io.holdfast.examples.documents.MistakesCode.DetachedWork;
 import io.holdfast.examples.documents.MistakesCode.EarlyRelease;
-import io.holdfast.examples.documents.MistakesCode.FailOnLoss;
 import io.holdfast.examples.documents.MistakesCode.FreshSnapshot;
 import io.holdfast.examples.documents.MistakesCode.FreshValue;
 import io.holdfast.examples.documents.MistakesCode.LockFirst;
@@ -50,7 +49,7 @@ import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.annotation.EnableTransactionManagement;
 import org.springframework.transaction.support.TransactionTemplate;
 
-/** Runs the samples of docs/mistakes.md in an application that refuses mistakes. */
+/** Runs the samples of docs/mistakes.md with the default settings. */
 class MistakesIT {
 
   @EnableTransactionManagement
@@ -93,7 +92,6 @@ class MistakesIT {
                 LockAutoConfiguration.class, LockAnnotationAutoConfiguration.class))
         .withPropertyValues(
             "holdfast.lock.embedded=true",
-            "holdfast.lock.mistakes=fail",
             "holdfast.lock.wait-time=0s",
             "holdfast.lock.redis.request-timeout=10s",
             "holdfast.lock.redis.connect-timeout=1m")
@@ -129,6 +127,12 @@ class MistakesIT {
     return text.replaceAll("(com\\.example|io\\.holdfast)[\\w.$]+\\.(\\w+)(\\(\\S+\\))?", "$2");
   }
 
+  /** Checks that the page explains the kind of the refusal. */
+  private static void assertListed(String kind, Throwable refusal) {
+    assertThat(refusal).hasMessageContaining("accepted-mistakes=" + kind + ":");
+    assertThat(Repository.read(Repository.ROOT.resolve("docs/mistakes.md"))).contains("| `" + kind);
+  }
+
   private boolean isLocked() {
     return !locks.admin().localLeases().isEmpty();
   }
@@ -155,7 +159,10 @@ class MistakesIT {
 
   @Test
   void snapshotFromBeforeTheLock_isRefused() {
-    run(OldSnapshot.class, 100, shop -> assertQuoted(catchThrowable(() -> shop.refund(42, 1))));
+    run(
+        OldSnapshot.class,
+        100,
+        shop -> assertListed("lock-in-transaction", catchThrowable(() -> shop.refund(42, 1))));
   }
 
   @Test
@@ -165,7 +172,8 @@ class MistakesIT {
 
   @Test
   void callOnThis_isRefused() {
-    application(OnThis.class).run(context -> assertQuoted(context.getStartupFailure()));
+    application(OnThis.class)
+        .run(context -> assertListed("self-call", context.getStartupFailure()));
   }
 
   @Test
@@ -199,7 +207,7 @@ class MistakesIT {
   }
 
   @Test
-  void failOnLoss_rollsBack() {
+  void knownLoss_rollsBack() {
     afterStore =
         () -> {
           locks.admin().forceRelease("account:42");
@@ -207,7 +215,7 @@ class MistakesIT {
         };
 
     run(
-        FailOnLoss.class,
+        Bank.class,
         100,
         bank ->
             assertThatThrownBy(() -> bank.deposit(42, 10)).isInstanceOf(LeaseLostException.class));
@@ -215,7 +223,8 @@ class MistakesIT {
 
   @Test
   void twoKinds_areRefused() {
-    application(TwoKinds.class).run(context -> assertQuoted(context.getStartupFailure()));
+    application(TwoKinds.class)
+        .run(context -> assertListed("mixed-kinds", context.getStartupFailure()));
   }
 
   @Test

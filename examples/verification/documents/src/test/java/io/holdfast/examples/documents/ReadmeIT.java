@@ -138,7 +138,6 @@ class ReadmeIT {
             "--spring.config.location=" + folder.resolve("application.yml").toUri(),
             "--holdfast.lock.redis.request-timeout=" + BUSY.toSeconds() + "s",
             "--holdfast.lock.redis.connect-timeout=" + BUSY.toSeconds() + "s",
-            "--holdfast.lock.mistakes=fail",
             "--holdfast.lock.wait-time=0s");
   }
 

@@ -125,8 +125,7 @@ class SettingsTest {
         .isNotEmpty()
         .allSatisfy(
             block ->
-                assertThat(flattened("", new Yaml().load(block)))
-                    .contains(PREFIX + ".key-prefix", PREFIX + ".fail-on-loss"));
+                assertThat(flattened("", new Yaml().load(block))).contains(PREFIX + ".key-prefix"));
   }
 
   private static List<String> flattened(String path, Object value) {

@@ -302,8 +302,7 @@ public final class TwoInstancesFixture implements AutoCloseable {
             "instance=" + name,
             "holdfast.lock.lease-time=1h",
             "holdfast.lock.wait-time=0s",
-            "holdfast.lock.shutdown.wait-for-holders=5m",
-            "holdfast.lock.mistakes=fail")
+            "holdfast.lock.shutdown.wait-for-holders=5m")
         .and(connection(uris))
         .and(properties)
         .applyTo(instance);

@@ -10,7 +10,7 @@ import org.springframework.boot.test.context.SpringBootTest
 
 /** The test of docs/kotlin.md: it must compile unchanged. */
 @Tag("ci")
-@SpringBootTest(properties = ["holdfast.lock.mistakes=fail"])
+@SpringBootTest
 @AutoConfigureInMemoryLocks
 class BankTest @Autowired constructor(val bank: Bank, val balances: Balances) {
 

@@ -10,7 +10,7 @@ import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.test.context.SpringBootTest;
 
 @Tag("ci")
-@SpringBootTest(properties = "holdfast.lock.mistakes=fail")
+@SpringBootTest
 @AutoConfigureInMemoryLocks
 class BankTest {
 
