@@ -1,6 +1,5 @@
 package io.holdfast.lock.spring.fencing;
 
-import io.holdfast.lock.spring.internal.transaction.JpaSession;
 import jakarta.persistence.Cache;
 import jakarta.persistence.EntityManagerFactory;
 import java.util.Collection;
@@ -59,14 +58,6 @@ final class JpaCaches implements Caches {
 
   @Override
   public void beforeCall(Caller caller, Supplier<MethodDatabase> own) {
-    if (!caller.isInTransaction()
-        && JpaSession.ofThread()
-            .anyMatch(session -> !session.isInTransaction() && session.entityCount() > 0)) {
-      caller.warn(
-          "its entity manager has entities from before the lock, as with open-in-view. JPA returns"
-              + " them without reading them again, so changes to them are not protected: set"
-              + " spring.jpa.open-in-view=false, or refresh them in the method");
-    }
     if (hasCache) {
       caller.warn(
           "JPA has a second-level or query cache. If each process has a cache of its own, the"

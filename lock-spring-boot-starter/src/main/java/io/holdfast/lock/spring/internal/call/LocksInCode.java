@@ -2,6 +2,7 @@ package io.holdfast.lock.spring.internal.call;
 
 import io.holdfast.lock.Lease;
 import io.holdfast.lock.engine.runtime.CallerListener;
+import io.holdfast.lock.spring.internal.jpa.FreshEntities;
 import io.holdfast.lock.spring.internal.mistakes.LockOrder;
 import io.holdfast.lock.spring.internal.mistakes.Mistakes;
 import io.holdfast.lock.spring.internal.mistakes.ReleaseCheck;
@@ -12,8 +13,9 @@ import java.util.List;
 
 /**
  * Applies the rules of annotated methods to the mutexes and write locks that the application
- * acquires in code: the lock comes before the transaction and is released after it, and nothing
- * commits after a known loss. Thread-safe. Cannot be loaded without spring-tx.
+ * acquires in code: the lock comes before the transaction and is released after it, entities are
+ * fresh under the lock, and nothing commits after a known loss. Thread-safe. Cannot be loaded
+ * without spring-tx.
  */
 public final class LocksInCode implements CallerListener {
 
@@ -48,7 +50,11 @@ public final class LocksInCode implements CallerListener {
     if (TransactionRecord.isWriting() && mistakes.isEnabled() && !isOnlyInTest()) {
       ReleaseCheck.exempt(lease);
     }
-    if (guardsCommits && !SharedLease.isAcquiring()) {
+    if (SharedLease.isAcquiring()) {
+      return;
+    }
+    FreshEntities.refresh(lease.lockName());
+    if (guardsCommits) {
       ThreadGuards.add(guard);
     }
   }

@@ -172,22 +172,6 @@ class FencedMethodTest {
   }
 
   @Test
-  void entitiesFromBeforeTheLock_areReported(CapturedOutput output) {
-    books.write("earlier");
-    EntityManagerFactory factory = application.getBean(EntityManagerFactory.class);
-    try (EntityManager inView = factory.createEntityManager()) {
-      TransactionSynchronizationManager.bindResource(factory, new EntityManagerHolder(inView));
-      inView.find(Entry.class, "earlier");
-
-      books.locked(() -> {});
-    } finally {
-      TransactionSynchronizationManager.unbindResource(factory);
-    }
-
-    assertThat(output).contains("Books.locked is fenced, but its entity manager has entities");
-  }
-
-  @Test
   void updateRow_inAutoCommitMode_isReported(CapturedOutput output) {
     books.write("before");
     ConnectionCallback<Boolean> update =

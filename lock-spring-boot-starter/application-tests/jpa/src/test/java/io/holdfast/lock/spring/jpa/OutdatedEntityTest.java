@@ -12,15 +12,13 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.test.context.SpringBootTest;
 import org.springframework.boot.test.context.runner.WebApplicationContextRunner;
-import org.springframework.boot.test.system.CapturedOutput;
-import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
 import org.springframework.test.web.servlet.setup.MockMvcBuilders;
@@ -44,11 +42,8 @@ import org.springframework.web.context.WebApplicationContext;
       "holdfast.lock.redis.connect-timeout=2m",
       "spring.main.banner-mode=off"
     })
-@ExtendWith(OutputCaptureExtension.class)
 @Tag("ci")
 class OutdatedEntityTest {
-
-  private static final String WARNING = "so a locked method can get entities that the web request";
 
   @Configuration(proxyBeanMethods = false)
   @EnableAutoConfiguration
@@ -156,16 +151,10 @@ class OutdatedEntityTest {
         .getContentAsString();
   }
 
-  @Test
-  void openInView_byDefault_isLogged(CapturedOutput output) {
-    assertThat(output).contains(WARNING);
-  }
-
   @ParameterizedTest
-  @CsvSource({"find, true", "refresh, false"})
-  void openInView_byDefault_sellsTwiceWithoutRefresh(String how, String isSoldTwice)
-      throws Exception {
-    assertThat(order(application, how)).isEqualTo(isSoldTwice);
+  @ValueSource(strings = {"find", "refresh", "new transaction"})
+  void openInView_byDefault_sellsOnce(String how) throws Exception {
+    assertThat(order(application, how)).isEqualTo("false");
   }
 
   @Test

@@ -10,7 +10,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.test.context.support.TestPropertySourceUtils;
@@ -24,27 +23,6 @@ class ConfigurationWarningTest extends LockFixture {
 
     @DistributedLock(name = "impatient", waitTime = "5ms")
     public void run() {}
-  }
-
-  @Test
-  void openInView_byDefault_isLogged(CapturedOutput output) {
-    openInView().run(context -> assertThat(context).hasNotFailed());
-    assertThat(output).contains("spring.jpa.open-in-view is enabled by default");
-  }
-
-  @Test
-  void openInView_thatWasChosen_isNotLogged(CapturedOutput output) {
-    openInView()
-        .withPropertyValues("spring.jpa.open-in-view=true")
-        .run(context -> assertThat(context).hasNotFailed());
-    assertThat(output).doesNotContain("open-in-view");
-  }
-
-  /** Has the bean of Spring Boot, without JPA. */
-  private static ApplicationContextRunner openInView() {
-    return application()
-        .withBean("openEntityManagerInViewInterceptor", Object.class, Object::new)
-        .withBean(Impatient.class);
   }
 
   @Test

@@ -12,9 +12,11 @@ import jakarta.persistence.EntityManagerFactory;
 import jakarta.persistence.Id;
 import java.util.Map;
 import javax.sql.DataSource;
+import org.hibernate.Session;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.test.system.CapturedOutput;
@@ -108,6 +110,28 @@ class HibernateCacheTest {
 
           assertThat(bank.read()).isEqualTo(100);
           assertThat(output).containsOnlyOnce("Bank.locked is fenced, but JPA has a second-level");
+        });
+  }
+
+  @ParameterizedTest
+  @CsvSource({"UPDATE account SET balance = 7, 7", "DELETE FROM account,"})
+  void entityOfTheView_isComparedWithItsRowInsteadOfTheCache(String change, Long expected) {
+    application.run(
+        context -> {
+          EntityManagerFactory jpa = context.getBean(EntityManagerFactory.class);
+          try (EntityManager inView = jpa.createEntityManager()) {
+            TransactionSynchronizationManager.bindResource(jpa, new EntityManagerHolder(inView));
+            inView.find(Account.class, 1);
+            inView.unwrap(Session.class).doWork(jdbc -> jdbc.createStatement().execute(change));
+
+            context.getBean(Bank.class).locked(() -> {});
+
+            Account found = inView.find(Account.class, 1);
+            assertThat(found == null ? null : found.balance).isEqualTo(expected);
+          } finally {
+            TransactionSynchronizationManager.unbindResource(jpa);
+            jpa.getCache().evictAll();
+          }
         });
   }
 
