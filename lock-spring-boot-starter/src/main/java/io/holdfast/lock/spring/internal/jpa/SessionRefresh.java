@@ -194,7 +194,7 @@ final class SessionRefresh {
 
   /** At the next flush, such a reference would fail, or a cascade would insert the row again. */
   private void requireNoReferenceTo(List<EarlierEntity> deleted, Values values) {
-    Map<Object, EarlierEntity> gone = new IdentityHashMap<>();
+    IdentityHashMap<Object, EarlierEntity> gone = new IdentityHashMap<>();
     deleted.forEach(entity -> gone.put(entity.instance(), entity));
     Set<Object> referenced = Collections.newSetFromMap(new IdentityHashMap<>());
     for (Map.Entry<Object, EntityEntry> each : context.reentrantSafeEntityEntries()) {
