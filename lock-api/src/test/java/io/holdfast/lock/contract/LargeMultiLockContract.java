@@ -15,12 +15,12 @@ import org.junit.jupiter.api.Test;
 public abstract class LargeMultiLockContract extends ContractKit {
 
   @Test
-  void acquire_ofAThousandNames_holdsRenewsAndReleasesEachOfThem() throws Exception {
-    List<String> names = IntStream.range(0, 1000).mapToObj(i -> name + ":" + i).toList();
+  void acquire_ofTenThousandNames_holdsRenewsAndReleasesEachOfThem() throws Exception {
+    List<String> names = IntStream.range(0, 10_000).mapToObj(i -> name + ":" + i).toList();
 
     try (Lease lease = client().multiLock(names, LONG_WAIT).acquire()) {
-      assertThat(lease.parts()).map(Lease::lockName).containsExactlyInAnyOrderElementsOf(names);
-      assertThat(client().lock(names.get(999)).tryAcquire()).isEmpty();
+      assertThat(lease.parts()).map(Lease::lockName).isEqualTo(names.stream().sorted().toList());
+      assertThat(client().lock(names.get(9_999)).tryAcquire()).isEmpty();
       lease.renew(Duration.ofHours(1));
       assertThat(lease.release()).isEqualTo(ReleaseResult.RELEASED);
     }

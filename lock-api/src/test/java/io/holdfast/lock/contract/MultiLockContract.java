@@ -69,6 +69,52 @@ public abstract class MultiLockContract extends ContractKit {
     }
   }
 
+  private List<String> names(int count) {
+    return IntStream.range(100, 100 + count).mapToObj(i -> name + ":" + i).toList();
+  }
+
+  @Test
+  void acquire_whileWaitingForAMutex_keepsOnlyTheEarlierOnes() throws Exception {
+    Lease held = client().lock(second, HELD_FOR_AN_HOUR).acquire();
+    CompletableFuture<Lease> waiter = allOfAnotherClient().acquireAsync().toCompletableFuture();
+
+    assertFree(third);
+
+    held.release();
+    assertThat(waiter.get(20, SECONDS).parts()).hasSize(3).allMatch(Lease::isHeld);
+  }
+
+  @Test
+  void acquire_withSeveralBusyMutexes_getsEachAfterItsRelease() throws Exception {
+    List<String> names = names(20);
+    LockClient other = client();
+    List<Lease> held = new ArrayList<>();
+    for (int index : List.of(0, 1, 7, 19)) {
+      held.add(other.lock(names.get(index), HELD_FOR_AN_HOUR).acquire());
+    }
+    CompletableFuture<Lease> waiter =
+        client().multiLock(names, LONG_WAIT).acquireAsync().toCompletableFuture();
+
+    held.forEach(Lease::release);
+
+    try (Lease lease = waiter.get(20, SECONDS)) {
+      assertThat(lease.parts()).allMatch(Lease::isHeld).map(Lease::lockName).isEqualTo(names);
+    }
+  }
+
+  @Test
+  void acquireAsync_cancelledAtOnce_freesEveryMutex() throws Exception {
+    List<String> names = names(20);
+    CompletableFuture<Lease> call =
+        client().multiLock(names, HELD_FOR_AN_HOUR).acquireAsync().toCompletableFuture();
+
+    if (!call.cancel(true)) {
+      call.join().release();
+    }
+
+    assertFree(names.toArray(String[]::new));
+  }
+
   @Test
   void acquire_timesOut_reportsTheMutexThatWasHeld() throws Exception {
     LockOptions shortWait = LockOptions.builder().waitTime(SHORT_WAIT).build();
@@ -201,12 +247,12 @@ public abstract class MultiLockContract extends ContractKit {
   @Test
   void multiLock_withNoNameOrTooMany_throws() {
     LockClient client = client();
-    List<String> tooMany = IntStream.range(0, 1001).mapToObj(i -> "n" + i).toList();
+    List<String> tooMany = IntStream.range(0, 10_001).mapToObj(i -> "n" + i).toList();
 
     for (List<String> invalid : List.of(List.<String>of(), tooMany)) {
       assertThatThrownBy(() -> client.multiLock(invalid))
           .isInstanceOf(IllegalArgumentException.class)
-          .hasMessageStartingWith("names must be 1..1000 different ones");
+          .hasMessageStartingWith("names must be 1..10000 different ones");
     }
   }
 

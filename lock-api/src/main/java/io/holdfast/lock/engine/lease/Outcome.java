@@ -87,7 +87,7 @@ public sealed interface Outcome {
     }
 
     /** Returns whether a retry may succeed. */
-    boolean isTransient() {
+    public boolean isTransient() {
       return cause instanceof OutOfMemoryError
           || (cause instanceof BackendException known && known.isRetryable());
     }

@@ -1,6 +1,7 @@
 package io.holdfast.lock.engine.locks;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import com.sun.management.ThreadMXBean;
 import io.holdfast.lock.DistributedLock;
@@ -8,6 +9,7 @@ import io.holdfast.lock.Lease;
 import io.holdfast.lock.engine.EngineFixture;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
+import java.util.AbstractList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.Lock;
@@ -78,8 +80,29 @@ class LargeMultiLockTest {
   }
 
   @Test
+  void tooManyNames_areNotCopied() {
+    List<String> endless =
+        new AbstractList<>() {
+          @Override
+          public String get(int index) {
+            assertThat(index).isLessThanOrEqualTo(10_000);
+            return "order:" + index;
+          }
+
+          @Override
+          public int size() {
+            return 10_000_000;
+          }
+        };
+
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> new EngineFixture().client.multiLock(endless))
+        .withMessage("names must be 1..10000 different ones, were 10000000");
+  }
+
+  @Test
   void grantsWithoutAWait_needNoStackForEachName() {
-    DistributedLock lock = new EngineFixture().client.multiLock(names(1000));
+    DistributedLock lock = new EngineFixture().client.multiLock(names(10_000));
     CompletableFuture<Lease> lease = new CompletableFuture<>();
     Runnable acquire = () -> lease.complete(lock.acquireAsync().toCompletableFuture().join());
     Thread smallStack = new Thread(null, acquire, "small-stack", 256 * 1024);
@@ -87,6 +110,6 @@ class LargeMultiLockTest {
 
     smallStack.start();
 
-    assertThat(lease.join().parts()).hasSize(1000);
+    assertThat(lease.join().parts()).hasSize(10_000);
   }
 }

@@ -3,6 +3,7 @@ package io.holdfast.lock.redis.contract;
 import io.holdfast.lock.LockClient;
 import io.holdfast.lock.contract.Deployment;
 import io.holdfast.lock.contract.LargeMultiLockContract;
+import io.holdfast.lock.contract.SimultaneousMultiLocksContract;
 import io.holdfast.lock.redis.testing.RedisContract;
 import io.holdfast.server.testing.RealRedisCluster;
 import org.junit.jupiter.api.DisplayName;
@@ -30,6 +31,14 @@ class ClusterContractIT extends RedisContract {
 
   @Nested
   class LargeMulti extends LargeMultiLockContract {
+    @Override
+    protected Deployment deployment() {
+      return ClusterContractIT.this;
+    }
+  }
+
+  @Nested
+  class SimultaneousMulti extends SimultaneousMultiLocksContract {
     @Override
     protected Deployment deployment() {
       return ClusterContractIT.this;

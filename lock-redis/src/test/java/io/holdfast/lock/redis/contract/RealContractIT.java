@@ -2,6 +2,7 @@ package io.holdfast.lock.redis.contract;
 
 import io.holdfast.lock.contract.Deployment;
 import io.holdfast.lock.contract.LargeMultiLockContract;
+import io.holdfast.lock.contract.SimultaneousMultiLocksContract;
 import io.holdfast.lock.redis.compatibility.FormatOneUser;
 import io.holdfast.lock.redis.testing.RedisContract;
 import io.holdfast.server.testing.RealRedis;
@@ -25,6 +26,14 @@ class RealContractIT extends RedisContract {
 
   @Nested
   class LargeMulti extends LargeMultiLockContract {
+    @Override
+    protected Deployment deployment() {
+      return RealContractIT.this;
+    }
+  }
+
+  @Nested
+  class SimultaneousMulti extends SimultaneousMultiLocksContract {
     @Override
     protected Deployment deployment() {
       return RealContractIT.this;

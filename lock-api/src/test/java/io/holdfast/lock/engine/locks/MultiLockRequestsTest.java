@@ -1,0 +1,269 @@
+package io.holdfast.lock.engine.locks;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.holdfast.lock.Lease;
+import io.holdfast.lock.LockClient;
+import io.holdfast.lock.LockOptions;
+import io.holdfast.lock.LockTimeoutException;
+import io.holdfast.lock.LockUnavailableException;
+import io.holdfast.lock.engine.DefaultLockClient;
+import io.holdfast.lock.engine.EngineFixture;
+import io.holdfast.lock.engine.SlowBackend;
+import io.holdfast.lock.spi.LockEvents;
+import io.holdfast.lock.spi.LockEvents.AcquireEnd;
+import io.holdfast.lock.spi.LockKind;
+import io.holdfast.lock.testkit.MemoryBackend.Fault;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** How a multi-lock requests its mutexes: together, and again after a conflict. */
+class MultiLockRequestsTest {
+
+  private static final LockOptions FOR_AN_HOUR =
+      LockOptions.builder().leaseTime(Duration.ofHours(1)).build();
+
+  private final EngineFixture fixture = new EngineFixture();
+
+  private static String name(int index) {
+    return "key:" + (100_000 + index);
+  }
+
+  private static LockOptions waiting(Duration waitTime) {
+    return FOR_AN_HOUR.toBuilder().waitTime(waitTime).build();
+  }
+
+  private static CompletableFuture<Lease> call(LockClient client, int count, LockOptions options) {
+    List<String> names = IntStream.range(0, count).mapToObj(MultiLockRequestsTest::name).toList();
+    return client.multiLock(names, options).acquireAsync().toCompletableFuture();
+  }
+
+  private CompletableFuture<Lease> call(int count, LockOptions options) {
+    return call(fixture.client, count, options);
+  }
+
+  private Lease holdByOther(int index) {
+    return fixture.other.lock(name(index), FOR_AN_HOUR).acquireAsync().toCompletableFuture().join();
+  }
+
+  /** Lets the backend reply in rounds until the call is done, and returns their number. */
+  private int roundTripsOf(CompletableFuture<?> call) {
+    int rounds = 0;
+    for (; !call.isDone() && rounds < 1_000; rounds++) {
+      fixture.backend.sendDelayedReplies();
+      fixture.runtime.advance(Duration.ZERO);
+    }
+    return rounds;
+  }
+
+  private static @Nullable Throwable failureOf(CompletableFuture<Lease> call) {
+    return call.handle((lease, failure) -> failure).getNow(null);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"2, 30, 1", "64, 30, 1", "2, 0, 2", "64, 0, 2"})
+  void freeMutexes_takeOneRoundTrip_orTwoWithoutAWaitTime(int count, int seconds, int expected) {
+    fixture.backend.inject(Fault.DELAYS_REPLY);
+    CompletableFuture<Lease> call = call(count, waiting(Duration.ofSeconds(seconds)));
+
+    assertThat(roundTripsOf(call)).isEqualTo(expected);
+    assertThat(fixture.runtime.granted(call).parts()).hasSize(count);
+    assertThat(fixture.backend.requests()).isEqualTo(count);
+  }
+
+  @Test
+  void moreMutexesThanMayBeInFlight_takeAFewRoundTrips() {
+    fixture.backend.inject(Fault.DELAYS_REPLY);
+
+    assertThat(roundTripsOf(call(10_000, FOR_AN_HOUR))).isLessThan(20);
+  }
+
+  @Test
+  void callWithoutAWaitTime_takesItsFirstMutexAlone() {
+    fixture.backend.inject(Fault.DELAYS_REPLY);
+
+    CompletableFuture<Lease> call = call(3, waiting(Duration.ZERO));
+
+    assertThat(call).isNotDone();
+    assertThat(List.of(name(1), name(2))).noneMatch(fixture.store::isHeld);
+  }
+
+  @Test
+  void busyMutex_keepsOnlyTheEarlierOnesWhileWaiting() {
+    holdByOther(2);
+
+    CompletableFuture<Lease> call = call(5, FOR_AN_HOUR);
+
+    assertThat(call).isNotDone();
+    assertThat(List.of(name(0), name(1))).allMatch(fixture.store::isHeld);
+    assertThat(List.of(name(3), name(4))).noneMatch(fixture.store::isHeld);
+  }
+
+  @Test
+  void busyMutex_releasesTheLaterOnesThatAreGrantedAfterItsRefusal() {
+    holdByOther(0);
+    fixture.backend.inject(Fault.DELAYS_REPLY);
+    CompletableFuture<Lease> call = call(3, FOR_AN_HOUR);
+
+    fixture.backend.sendDelayedReplies();
+
+    assertThat(call).isNotDone();
+    assertThat(List.of(name(1), name(2))).noneMatch(fixture.store::isHeld);
+    assertThat(fixture.backend.requests()).as("3 probes, 1 wait and 2 releases").isEqualTo(6);
+  }
+
+  @Test
+  void afterAConflict_theWindowDoublesWithEachRoundTrip() {
+    Lease held = holdByOther(0);
+    CompletableFuture<Lease> call = call(1 + 2 + 4 + 8 + 16, FOR_AN_HOUR);
+    fixture.backend.inject(Fault.DELAYS_REPLY);
+
+    held.release();
+
+    assertThat(roundTripsOf(call)).isEqualTo(4);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2, 10})
+  void manyConflicts_costAFewRequestsForEachMutex(int distance) {
+    List<Lease> held =
+        IntStream.range(0, 500 / distance).mapToObj(i -> holdByOther(i * distance)).toList();
+    CompletableFuture<Lease> call = call(500, FOR_AN_HOUR);
+
+    held.forEach(Lease::release);
+
+    fixture.runtime.granted(call);
+    assertThat(fixture.backend.requests()).isLessThan(6 * 500);
+  }
+
+  @Test
+  void mutexThatThisClientHolds_isAwaitedBeforeTheLaterOnesAreRequested() {
+    fixture.runtime.granted(fixture.client.lock(name(0)).acquireAsync().toCompletableFuture());
+
+    assertThat(call(5, FOR_AN_HOUR)).isNotDone();
+
+    assertThat(fixture.backend.requests()).isOne();
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"FAILS", "FAILS_PERMANENTLY", "LOSES_REPLY"})
+  void failedRequests_leaveNoMutexAndNoPlaceBehind(Fault fault) {
+    fixture.backend.inject(fault);
+    CompletableFuture<Lease> call = call(300, waiting(Duration.ofSeconds(2)));
+    fixture.runtime.advance(Duration.ofSeconds(4));
+    fixture.backend.inject(Fault.NONE);
+
+    fixture.runtime.advance(Duration.ofSeconds(5));
+
+    assertThat(failureOf(call)).isInstanceOf(LockUnavailableException.class);
+    assertThat(fixture.store.isAnythingHeld()).isFalse();
+    assertThat(LockFactory.waitLimitOf(fixture.client.admin()).taken()).isZero();
+  }
+
+  @Test
+  void cancellation_beforeTheReplies_leavesNoMutexBehind() {
+    fixture.backend.inject(Fault.DELAYS_REPLY);
+    call(300, FOR_AN_HOUR).cancel(true);
+    fixture.backend.inject(Fault.NONE);
+
+    fixture.backend.sendDelayedReplies();
+    fixture.runtime.advance(Duration.ZERO);
+
+    assertThat(fixture.store.isAnythingHeld()).isFalse();
+  }
+
+  @Test
+  void outage_thatEndsWithinTheWaitTime_grantsEveryMutex() {
+    fixture.backend.inject(Fault.LOSES_REPLY);
+    CompletableFuture<Lease> call = call(20, FOR_AN_HOUR);
+    fixture.runtime.advance(Duration.ofSeconds(2));
+    fixture.backend.inject(Fault.NONE);
+
+    fixture.runtime.advance(Duration.ofSeconds(5));
+
+    assertThat(fixture.runtime.granted(call).isHeld()).isTrue();
+  }
+
+  @Test
+  void callWithOnlyARetryTime_retriesALaterMutex() {
+    fixture.backend.inject(Fault.DELAYS_REPLY);
+    CompletableFuture<Lease> call =
+        call(3, waiting(Duration.ZERO).toBuilder().retryTime(Duration.ofSeconds(5)).build());
+    fixture.backend.inject(Fault.FAILS);
+    fixture.backend.sendDelayedReplies();
+    fixture.backend.inject(Fault.NONE);
+
+    fixture.runtime.advance(Duration.ofSeconds(1));
+
+    assertThat(fixture.runtime.granted(call).isHeld()).isTrue();
+  }
+
+  @Test
+  void silentBackend_costsOneTimeout() {
+    SlowBackend server = new SlowBackend(fixture.runtime, fixture.store);
+    server.isSilent = name -> true;
+    LockClient client = DefaultLockClient.create(server.backend(), FOR_AN_HOUR, fixture.runtime);
+    CompletableFuture<Lease> call = call(client, 10_000, waiting(Duration.ofMillis(10)));
+
+    fixture.runtime.advance(server.requestTimeout);
+
+    assertThat(failureOf(call)).isInstanceOf(LockUnavailableException.class);
+  }
+
+  @Test
+  void tenThousandMutexes_onASlowServer_delayNoRenewal() {
+    SlowBackend server = new SlowBackend(fixture.runtime, fixture.store);
+    LockClient client = DefaultLockClient.create(server.backend(), FOR_AN_HOUR, fixture.runtime);
+    LockOptions brief = LockOptions.builder().leaseTime(Duration.ofSeconds(1)).build();
+    CompletableFuture<Lease> other = client.lock("x", brief).acquireAsync().toCompletableFuture();
+    CompletableFuture<Lease> call = call(client, 10_000, FOR_AN_HOUR);
+
+    fixture.runtime.advance(Duration.ofSeconds(12));
+
+    assertThat(fixture.runtime.granted(call).isHeld()).isTrue();
+    assertThat(fixture.runtime.granted(other).isHeld()).isTrue();
+    assertThat(server.timeouts).isZero();
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1})
+  void twoBusyMutexes_areReportedAsOneTimeout(int waitSeconds) {
+    List<AcquireEnd> ends = new ArrayList<>();
+    LockEvents.Acquiring recorder =
+        new LockEvents.Acquiring() {
+          @Override
+          public void ended(AcquireEnd end, @Nullable Throwable failure) {
+            ends.add(end);
+          }
+        };
+    LockEvents events =
+        new LockEvents() {
+          @Override
+          public Acquiring acquiring(String group, LockKind kind, String lockName) {
+            return recorder;
+          }
+        };
+    LockClient client =
+        DefaultLockClient.create(fixture.backend, FOR_AN_HOUR, fixture.runtime, events);
+    holdByOther(1);
+    holdByOther(2);
+
+    CompletableFuture<Lease> call = call(client, 3, waiting(Duration.ofSeconds(waitSeconds)));
+    fixture.runtime.advance(Duration.ofSeconds(2));
+
+    assertThat(failureOf(call)).isInstanceOf(LockTimeoutException.class);
+    assertThat(ends)
+        .containsOnlyOnce(AcquireEnd.GRANTED, AcquireEnd.TAKEN)
+        .filteredOn(AcquireEnd.CANCELLED::equals)
+        .hasSize(1 + waitSeconds);
+  }
+}
