@@ -735,6 +735,21 @@ class WaitLimitTest {
     }
 
     @Test
+    void multiLock_thatLosesAPartAndThenTimesOut_freesItsPlace() {
+      Lease second = hold(other.lock("b"));
+      Duration time = Duration.ofSeconds(2);
+      LockOptions brief = LockOptions.builder().fixedLease(time).waitTime(time).build();
+      CompletableFuture<Lease> both = call(small.multiLock(List.of("a", "b"), brief));
+      runtime.advance(time.minusMillis(100));
+      runtime.pause(Duration.ofMillis(100));
+
+      second.release();
+
+      assertThat(failureOf(both)).isInstanceOf(LockTimeoutException.class);
+      assertThat(placesOf(small)).isZero();
+    }
+
+    @Test
     void multiLockWithoutAPlace_releasesItsFreeParts() {
       hold(other.lock("b"));
       takeAllPlaces(small, 1);
