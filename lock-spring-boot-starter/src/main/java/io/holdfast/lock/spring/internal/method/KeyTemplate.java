@@ -2,8 +2,10 @@ package io.holdfast.lock.spring.internal.method;
 
 import io.holdfast.lock.spring.LockDeclarationException;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.springframework.expression.Expression;
@@ -169,7 +171,12 @@ record KeyTemplate(List<KeyPart> parts) {
     List<String> keys = parts.get(0).texts(context);
     for (KeyPart part : parts.subList(1, parts.size())) {
       List<String> texts = part.texts(context);
-      keys = keys.stream().flatMap(key -> texts.stream().map(key::concat)).toList();
+      Set<String> combined = new LinkedHashSet<>();
+      for (String key : keys) {
+        texts.forEach(text -> combined.add(key + text));
+        KeyPart.requireFew(combined, context);
+      }
+      keys = List.copyOf(combined);
     }
     return keys;
   }

@@ -7,6 +7,7 @@ import io.holdfast.lock.spring.DistributedLock;
 import io.holdfast.lock.spring.HeldLock;
 import io.holdfast.lock.spring.core.LockFixture;
 import java.lang.reflect.Proxy;
+import java.util.AbstractList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -14,6 +15,7 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -130,6 +132,37 @@ class LockKeyTest extends LockFixture {
   @Test
   void emptyListBesideText_isRejected() {
     assertRejected(shop -> shop.sell("berlin", List.of()), "there is nothing to lock");
+  }
+
+  @Test
+  void endlessList_isRejectedBeforeItIsCopied() {
+    List<Integer> endless =
+        new AbstractList<>() {
+          @Override
+          public Integer get(int index) {
+            assertThat(index).isLessThanOrEqualTo(10_000);
+            return index;
+          }
+
+          @Override
+          public int size() {
+            return Integer.MAX_VALUE;
+          }
+        };
+
+    assertRejected(shop -> shop.take(endless), "has more than 10000 different lock keys");
+  }
+
+  @Test
+  void twoListsWithTooManyCombinations_areRejected() {
+    List<String> many = IntStream.range(0, 10_000).mapToObj(String::valueOf).toList();
+
+    assertRejected(shop -> shop.move(many, many), "has more than 10000 different lock keys");
+  }
+
+  @Test
+  void longListOfFewKeys_locksThoseKeys() {
+    assertHeld(shop -> shop.take(new int[20_000]), "item:0");
   }
 
   @Test
