@@ -3,6 +3,7 @@ package io.holdfast.lock.fencing;
 import java.sql.Connection;
 import java.sql.DatabaseMetaData;
 import java.sql.SQLException;
+import java.util.Collections;
 import java.util.Locale;
 
 /**
@@ -20,7 +21,7 @@ enum Dialect {
   /** A failed INSERT would abort the transaction, so one statement inserts or updates. */
   POSTGRESQL(
       STANDARD.definition,
-      "INSERT INTO %s AS stored (resource, token) VALUES (?, ?) ON CONFLICT (resource)"
+      "INSERT INTO %s AS stored (resource, token) VALUES %s ON CONFLICT (resource)"
           + " DO UPDATE SET token = EXCLUDED.token WHERE stored.token <= EXCLUDED.token",
       " FOR SHARE"),
 
@@ -34,7 +35,7 @@ enum Dialect {
   MYSQL(
       "CREATE TABLE IF NOT EXISTS %s (resource VARCHAR(512) CHARACTER SET utf8mb4 COLLATE"
           + " utf8mb4_bin NOT NULL PRIMARY KEY, token BIGINT NOT NULL)",
-      "INSERT INTO %s (resource, token) VALUES (?, ?)"
+      "INSERT INTO %s (resource, token) VALUES %s"
           + " ON DUPLICATE KEY UPDATE token = GREATEST(token, VALUES(token))",
       " LOCK IN SHARE MODE"),
 
@@ -125,11 +126,19 @@ enum Dialect {
   }
 
   /**
-   * Returns the statement that inserts a row or raises its token. Its parameters are the resource
-   * and the token. It locks the row until the transaction ends.
+   * Returns the statement that inserts rows or raises their tokens. Its parameters are the resource
+   * and the token of each row. It locks the rows until the transaction ends.
    */
-  String upsert(String table) {
-    return upsert.formatted(table);
+  String upsert(String table, int rows) {
+    return upsert.formatted(table, String.join(", ", Collections.nCopies(rows, "(?, ?)")));
+  }
+
+  /**
+   * Returns what follows the table's name in a query for several rows. MySQL would scan a small
+   * table, and so lock the rows of other resources.
+   */
+  String indexHint() {
+    return isLikeMySql() ? " FORCE INDEX (PRIMARY)" : "";
   }
 
   /**

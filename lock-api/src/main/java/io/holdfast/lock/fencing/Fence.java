@@ -7,7 +7,11 @@ import java.sql.SQLNonTransientException;
 import java.sql.SQLSyntaxErrorException;
 import java.sql.SQLTimeoutException;
 import java.sql.SQLTransactionRollbackException;
+import java.util.ArrayList;
 import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.WeakHashMap;
 import java.util.concurrent.TimeUnit;
@@ -17,7 +21,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The two steps that fence the lease of one lock on one connection.
+ * The two steps that fence leases on one connection.
  *
  * <pre>
  * older holder (7)   claim 7 .. read .. write ................ compare: 8, roll back
@@ -30,8 +34,10 @@ import org.slf4j.LoggerFactory;
  *
  * <p>A replica applies commits in order. Once it shows the claim, it has all commits of older
  * holders.
+ *
+ * @param leases leases of single locks that share their statements, in the order of their names
  */
-record Fence(TokenTable table, Lease lease) {
+record Fence(TokenTable table, List<Lease> leases) {
 
   private static final Logger LOG = LoggerFactory.getLogger(Fence.class);
 
@@ -46,16 +52,75 @@ record Fence(TokenTable table, Lease lease) {
   private static final Set<Lease> CLAIMED =
       Collections.synchronizedSet(Collections.newSetFromMap(new WeakHashMap<>()));
 
-  private String resource() {
-    return lease.lockName();
+  /** Splits sorted leases into fences. One statement cannot write a row twice. */
+  static List<Fence> of(TokenTable table, List<Lease> sorted) {
+    List<Fence> fences = new ArrayList<>();
+    int from = 0;
+    for (int to = 1; to <= sorted.size(); to++) {
+      if (to == sorted.size()
+          || to - from == TokenTable.MAX_ROWS
+          || sorted.get(to).lockName().equals(sorted.get(to - 1).lockName())) {
+        fences.add(new Fence(table, sorted.subList(from, to)));
+        from = to;
+      }
+    }
+    return fences;
   }
 
-  private long token() {
-    return lease.fencingToken();
+  /** Returns the name of the lock for a message. */
+  private String describe() {
+    String first = "'" + leases.get(0).lockName() + "'";
+    return leases.size() == 1
+        ? first
+        : "%s or of a lock up to '%s'".formatted(first, leases.get(leases.size() - 1).lockName());
+  }
+
+  private Map<String, Long> tokens() {
+    Map<String, Long> tokens = new LinkedHashMap<>();
+    leases.forEach(lease -> tokens.put(lease.lockName(), lease.fencingToken()));
+    return tokens;
+  }
+
+  private Map<String, Long> read() throws SQLException {
+    return table.read(tokens().keySet());
+  }
+
+  private boolean isEmpty() {
+    return leases.isEmpty();
   }
 
   /**
-   * Makes sure that the token is stored, and waits for it on a replica. The connection is in
+   * Returns the fence of the leases whose tokens are not stored yet.
+   *
+   * @throws StaleFencingTokenException if a greater token is stored for one of the leases
+   */
+  private Fence lacking(Map<String, Long> stored) {
+    List<Lease> rest = new ArrayList<>();
+    for (Lease lease : leases) {
+      long token = stored.getOrDefault(lease.lockName(), 0L);
+      if (token > lease.fencingToken()) {
+        throw refusal(lease, token);
+      }
+      if (token < lease.fencingToken()) {
+        rest.add(lease);
+      }
+    }
+    return new Fence(table, rest);
+  }
+
+  /** Does the same as {@link #lacking}, and notes the other leases as claimed. */
+  private Fence accept(Map<String, Long> stored) {
+    Fence rest = lacking(stored);
+    for (Lease lease : leases) {
+      if (stored.getOrDefault(lease.lockName(), 0L) == lease.fencingToken()) {
+        CLAIMED.add(lease);
+      }
+    }
+    return rest;
+  }
+
+  /**
+   * Makes sure that the tokens are stored, and waits for them on a replica. The connection is in
    * auto-commit mode.
    */
   void claim() throws SQLException {
@@ -63,10 +128,10 @@ record Fence(TokenTable table, Lease lease) {
     if (readOnly == null) {
       return;
     }
-    if (!CLAIMED.contains(lease)) {
+    if (!CLAIMED.containsAll(leases)) {
       throw readOnly;
     }
-    accept(awaitReplication());
+    awaitReplication();
   }
 
   /** Does the same as {@link #claim}, but returns false where that would wait for a replica. */
@@ -74,68 +139,60 @@ record Fence(TokenTable table, Lease lease) {
     return attemptClaim() == null;
   }
 
-  /** Returns null if the connection shows the token, or else why it cannot store it. */
+  /** Returns null if the connection shows the tokens, or else why it cannot store them. */
   private @Nullable SQLException attemptClaim() throws SQLException {
     SQLException rejection = null;
-    long stored;
+    Fence rest = this;
     try {
-      stored = CLAIMED.contains(lease) ? table.read(resource()) : 0;
-      if (stored < token()) {
+      rest = leases.stream().anyMatch(CLAIMED::contains) ? accept(read()) : this;
+      if (!rest.isEmpty()) {
         try {
-          stored = store();
+          rest = rest.accept(rest.store());
         } catch (SQLException e) {
           if (table.errorOf(e) != SqlError.READ_ONLY && table.errorOf(e) != SqlError.NO_ACCESS) {
             throw e;
           }
           rejection = e;
-          stored = table.read(resource());
+          rest = rest.accept(rest.read());
         }
       }
     } catch (SQLException e) {
-      throw explained(e);
+      throw rest.explained(e);
     }
-    if (stored < token()) {
-      return readOnly(rejection);
-    }
-    accept(stored);
-    return null;
+    return rest.isEmpty() ? null : rest.readOnly(rejection);
   }
 
-  /** Stores the token in the open transaction. Returns false if the row has it already. */
+  /** Stores the tokens in the open transaction. Returns false if the rows have them already. */
   boolean claimInTransaction() throws SQLException {
-    long before;
-    long stored;
     try {
-      before = table.read(resource());
-      stored = before < token() ? raiseInTransaction() : before;
+      Fence rest = lacking(read());
+      if (!rest.isEmpty()) {
+        rest.lacking(rest.raiseInTransaction());
+      }
+      return !rest.isEmpty();
     } catch (SQLException e) {
       throw explained(e);
     }
-    if (stored > token()) {
-      throw refusal(lease, stored);
-    }
-    return before < token();
+  }
+
+  /** Stores the tokens in the open transaction. Returns a lease whose row it cannot see, if any. */
+  @Nullable Lease check() throws SQLException {
+    Fence unseen = lacking(table.raise(tokens()));
+    return unseen.isEmpty() ? null : unseen.leases.get(0);
   }
 
   /** Makes one attempt, because a conflict ends the transaction. */
-  private long raiseInTransaction() throws SQLException {
+  private Map<String, Long> raiseInTransaction() throws SQLException {
     try {
-      return table.raise(resource(), token());
+      return table.raise(tokens());
     } catch (SQLException e) {
       // MySQL's driver rejects the write itself, with a general SQLSTATE.
       throw "S1009".equals(e.getSQLState()) && table.connection().isReadOnly() ? readOnly(e) : e;
     }
   }
 
-  private void accept(long stored) {
-    if (stored > token()) {
-      throw refusal(lease, stored);
-    }
-    CLAIMED.add(lease);
-  }
-
-  /** Returns the stored token, which is lower if the connection reads from a replica. */
-  private long store() throws SQLException {
+  /** Returns the stored tokens, which are lower if the connection reads from a replica. */
+  private Map<String, Long> store() throws SQLException {
     Connection connection = table.connection();
     if (table.dialect() == Dialect.MYSQL) {
       // Its driver sends a query for isReadOnly(), but rejects a write without one.
@@ -156,15 +213,18 @@ record Fence(TokenTable table, Lease lease) {
     try (readOnly) {
       raise();
     }
-    CLAIMED.add(lease);
-    return table.read(resource()); // Some drivers change the server with the flag.
+    CLAIMED.addAll(leases);
+    return read(); // Some drivers change the server with the flag.
   }
 
-  /** Above READ COMMITTED, the second of two concurrent claims fails. */
-  private long raise() throws SQLException {
+  /**
+   * Above READ COMMITTED, the second of two concurrent claims fails. A claim of several rows can
+   * also deadlock with the comparison of an older holder, which locks them in the database's order.
+   */
+  private Map<String, Long> raise() throws SQLException {
     for (int attempt = 1; ; attempt++) {
       try {
-        return table.raise(resource(), token());
+        return table.raise(tokens());
       } catch (SQLException e) {
         if (attempt == CLAIM_ATTEMPTS || table.errorOf(e) != SqlError.CONFLICT) {
           throw e;
@@ -173,16 +233,15 @@ record Fence(TokenTable table, Lease lease) {
     }
   }
 
-  private long awaitReplication() throws SQLException {
+  private void awaitReplication() throws SQLException {
     long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(table.timeoutSeconds());
     boolean isInterrupted = false;
     try {
       while (System.nanoTime() - deadline < 0) {
         isInterrupted |= Thread.interrupted(); // Otherwise it would query without a pause.
         LockSupport.parkNanos(REPLICA_POLL_NANOS);
-        long stored = table.read(resource());
-        if (stored >= token()) {
-          return stored;
+        if (lacking(read()).isEmpty()) {
+          return;
         }
       }
     } catch (SQLException e) {
@@ -195,50 +254,47 @@ record Fence(TokenTable table, Lease lease) {
       }
     }
     throw new SQLTimeoutException(
-        ("This read-only database does not show the fencing token of '%s' after %s s, so it may"
-             + " lack updates of earlier holders. Check the replication lag. If there is none, the"
-             + " token was not claimed on the primary of this database: use that first")
-            .formatted(resource(), table.timeoutSeconds()));
+        ("This read-only database does not show the fencing token of %s after %s s, so it may lack"
+             + " updates of earlier holders. Check the replication lag. If there is none, the token"
+             + " was not claimed on the primary of this database: use that first")
+            .formatted(describe(), table.timeoutSeconds()));
   }
 
-  /** Locks the row until the transaction ends, or rolls back unless it has the token. */
+  /** Locks the rows until the transaction ends, or rolls back unless they have the tokens. */
   void compare() throws SQLException {
-    long stored;
+    Map<String, Long> tokens = tokens();
+    Map<String, Long> stored;
     try {
-      stored = table.isTransactionReadOnly() ? token() : table.lock(resource(), token());
+      stored = table.isTransactionReadOnly() ? tokens : table.lock(tokens);
     } catch (SQLException e) {
-      stored = storedAfter(e);
-      if (stored <= token()) {
-        throw explained(e);
-      }
+      lacking(storedAfter(e));
+      throw explained(e);
     }
-    if (stored == token()) {
+    if (stored.equals(tokens)) {
       return;
     }
     table.connection().rollback();
-    if (stored > token()) {
-      throw refusal(lease, stored);
-    }
+    Lease unclaimed = lacking(stored).leases.get(0);
     throw new SQLTransactionRollbackException(
         ("The transaction was rolled back, because %s does not have the fencing token of '%s'. It"
                 + " was not claimed in this database or schema, a rollback has undone the claim, or"
                 + " its row was deleted")
-            .formatted(table.name(), resource()),
+            .formatted(table.name(), unclaimed.lockName()),
         FencingGuard.SERIALIZATION_FAILURE);
   }
 
   /**
-   * Rolls back, and returns the stored token, or zero if that is unknown. Above READ COMMITTED, a
+   * Rolls back, and returns the stored tokens, or none if they are unknown. Above READ COMMITTED, a
    * newer claim shows only as a serialization failure.
    */
-  private long storedAfter(SQLException failure) {
+  private Map<String, Long> storedAfter(SQLException failure) {
     Restoration rollback = table.connection()::rollback;
     try (rollback) {
       table.connection().rollback();
-      return table.errorOf(failure) == SqlError.CONFLICT ? table.read(resource()) : 0;
+      return table.errorOf(failure) == SqlError.CONFLICT ? read() : Map.of();
     } catch (SQLException e) {
       failure.addSuppressed(e);
-      return 0;
+      return Map.of();
     }
   }
 
@@ -246,14 +302,14 @@ record Fence(TokenTable table, Lease lease) {
     return switch (table.errorOf(e)) {
       case TIMEOUT ->
           new SQLTimeoutException(
-              ("The row of '%s' in %s stayed locked for up to %s s. Either a transaction of this or"
+              ("The row of %s in %s stayed locked for up to %s s. Either a transaction of this or"
                    + " an earlier holder has called a procedure, which keeps the row locked until"
                    + " it ends: call procedures after inner transactions and other long work. Or"
                    + " such a transaction began before its lock, which has the same effect. Or a"
                    + " holder is paused or unreachable: let the database end such sessions, with"
                    + " idle_in_transaction_session_timeout in PostgreSQL, wait_timeout in MySQL or"
                    + " idle_transaction_timeout in MariaDB")
-                  .formatted(resource(), table.name(), table.timeoutSeconds()),
+                  .formatted(describe(), table.name(), table.timeoutSeconds()),
               e.getSQLState(),
               e.getErrorCode(),
               e);
@@ -261,7 +317,10 @@ record Fence(TokenTable table, Lease lease) {
           new SQLSyntaxErrorException(
               ("The lock '%s' is fenced, but this database has no usable table for fencing tokens"
                       + " (%s). Create it, and grant SELECT, INSERT and UPDATE: %s")
-                  .formatted(resource(), e.getMessage(), table.dialect().definition(table.name())),
+                  .formatted(
+                      leases.get(0).lockName(),
+                      e.getMessage(),
+                      table.dialect().definition(table.name())),
               FencingGuard.NO_TABLE,
               e);
       case READ_ONLY -> readOnly(e);
@@ -274,7 +333,7 @@ record Fence(TokenTable table, Lease lease) {
         ("The fencing token of '%s' cannot be stored, because the database is read-only, or its"
                 + " user cannot write to %s. Claim it on the primary first, or grant INSERT and"
                 + " UPDATE")
-            .formatted(resource(), table.name()),
+            .formatted(leases.get(0).lockName(), table.name()),
         FencingGuard.READ_ONLY,
         cause);
   }
@@ -283,7 +342,7 @@ record Fence(TokenTable table, Lease lease) {
    * Returns the exception for a lease whose token is lower than the stored one. If the lease is
    * still held, no later holder can have stored that token, and later grants get greater ones.
    */
-  static StaleFencingTokenException refusal(Lease lease, long stored) {
+  private static StaleFencingTokenException refusal(Lease lease, long stored) {
     long token = lease.fencingToken();
     // The lost counter may have given the numbers after the stored one to holders that are still
     // running. A gap that differs each time makes it unlikely that a token is issued twice.

@@ -9,6 +9,7 @@ import java.sql.Statement;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import javax.sql.DataSource;
 
 /**
@@ -231,12 +232,22 @@ public final class FencingGuard {
    *     java.sql.SQLTimeoutException} after the {@linkplain #withTimeout timeout}
    */
   public void claim(Connection connection, Lease lease) throws SQLException {
-    List<Lease> parts = partsOf(lease);
+    claim(connection, List.of(lease));
+  }
+
+  /**
+   * Does the same as {@link #claim(Connection, Lease)} for several leases, which share statements.
+   *
+   * @param connection a connection in any mode; an open transaction is committed
+   * @param leases leases of mutexes, write locks or multi-locks
+   * @throws SQLException if the database fails
+   */
+  public void claim(Connection connection, List<Lease> leases) throws SQLException {
+    List<Lease> parts = partsOf(leases);
     Restoration mode = enableAutoCommit(connection);
     try (mode) {
-      TokenTable tokens = limited(connection);
-      for (Lease part : parts) {
-        new Fence(tokens, part).claim();
+      for (Fence fence : Fence.of(limited(connection), parts)) {
+        fence.claim();
       }
     }
   }
@@ -253,12 +264,24 @@ public final class FencingGuard {
    * @throws SQLException if the database fails
    */
   public boolean tryClaim(Connection connection, Lease lease) throws SQLException {
-    List<Lease> parts = partsOf(lease);
+    return tryClaim(connection, List.of(lease));
+  }
+
+  /**
+   * Does the same as {@link #tryClaim(Connection, Lease)} for several leases, which share
+   * statements.
+   *
+   * @param connection a connection in any mode; an open transaction is committed
+   * @param leases leases of mutexes, write locks or multi-locks
+   * @return false if the connection cannot write and does not show the tokens
+   * @throws SQLException if the database fails
+   */
+  public boolean tryClaim(Connection connection, List<Lease> leases) throws SQLException {
+    List<Lease> parts = partsOf(leases);
     Restoration mode = enableAutoCommit(connection);
     try (mode) {
-      TokenTable tokens = limited(connection);
-      for (Lease part : parts) {
-        if (!new Fence(tokens, part).tryClaim()) {
+      for (Fence fence : Fence.of(limited(connection), parts)) {
+        if (!fence.tryClaim()) {
           return false;
         }
       }
@@ -289,10 +312,9 @@ public final class FencingGuard {
    */
   public boolean claimInTransaction(Connection connection, Lease lease) throws SQLException {
     requireTransaction(connection);
-    TokenTable tokens = limited(connection);
     boolean hasWritten = false;
-    for (Lease part : partsOf(lease)) {
-      hasWritten |= new Fence(tokens, part).claimInTransaction();
+    for (Fence fence : Fence.of(limited(connection), partsOf(List.of(lease)))) {
+      hasWritten |= fence.claimInTransaction();
     }
     return hasWritten;
   }
@@ -319,11 +341,22 @@ public final class FencingGuard {
    * @throws SQLException if the database fails, or does not have the claim
    */
   public void compare(Connection connection, Lease lease) throws SQLException {
+    compare(connection, List.of(lease));
+  }
+
+  /**
+   * Does the same as {@link #compare(Connection, Lease)} for several leases, which share
+   * statements.
+   *
+   * @param connection a connection with an open transaction
+   * @param leases leases of mutexes, write locks or multi-locks
+   * @throws SQLException if the database fails, or does not have a claim
+   */
+  public void compare(Connection connection, List<Lease> leases) throws SQLException {
     requireTransaction(connection);
-    List<Lease> parts = partsOf(lease);
-    TokenTable tokens = limited(connection);
-    for (Lease part : parts) {
-      new Fence(tokens, part).compare();
+    List<Lease> parts = partsOf(leases);
+    for (Fence fence : Fence.of(limited(connection), parts)) {
+      fence.compare();
     }
   }
 
@@ -333,9 +366,12 @@ public final class FencingGuard {
   }
 
   /** Sorted, so that two transactions cannot wait for each other. */
-  private static List<Lease> partsOf(Lease lease) {
+  private static List<Lease> partsOf(List<Lease> leases) {
     List<Lease> parts =
-        lease.parts().stream().sorted(Comparator.comparing(Lease::lockName)).toList();
+        leases.stream()
+            .flatMap(lease -> lease.parts().stream())
+            .sorted(Comparator.comparing(Lease::lockName))
+            .toList();
     parts.forEach(part -> require(part.lockName(), part.fencingToken()));
     return parts;
   }
@@ -352,11 +388,12 @@ public final class FencingGuard {
    * @throws SQLException if the database fails
    */
   public void check(Connection connection, Lease lease) throws SQLException {
-    for (Lease part : partsOf(lease)) {
-      try {
-        check(connection, part.lockName(), part.fencingToken());
-      } catch (StaleFencingTokenException e) {
-        throw Fence.refusal(part, e.highest());
+    List<Lease> parts = partsOf(List.of(lease));
+    requireTransaction(connection);
+    for (Fence fence : Fence.of(new TokenTable(connection, table, timeoutSeconds), parts)) {
+      Lease unseen = fence.check();
+      if (unseen != null) {
+        throw unseenRow(unseen.lockName());
       }
     }
   }
@@ -385,17 +422,21 @@ public final class FencingGuard {
   public void check(Connection connection, String resource, long fencingToken) throws SQLException {
     requireTransaction(connection);
     require(resource, fencingToken);
-    long highest = new TokenTable(connection, table, timeoutSeconds).raise(resource, fencingToken);
+    TokenTable tokens = new TokenTable(connection, table, timeoutSeconds);
+    long highest = tokens.raise(Map.of(resource, fencingToken)).getOrDefault(resource, 0L);
     if (highest > fencingToken) {
       throw new StaleFencingTokenException(resource, fencingToken, highest);
     }
     if (highest < fencingToken) {
-      // Above READ COMMITTED, a transaction cannot see a row that was inserted after it had begun.
-      throw new SQLTransactionRollbackException(
-          "Another transaction has just written to '%s'. Roll back and try again"
-              .formatted(resource),
-          SERIALIZATION_FAILURE);
+      throw unseenRow(resource);
     }
+  }
+
+  /** Above READ COMMITTED, a transaction cannot see a row that was inserted after it had begun. */
+  private static SQLException unseenRow(String resource) {
+    return new SQLTransactionRollbackException(
+        "Another transaction has just written to '%s'. Roll back and try again".formatted(resource),
+        SERIALIZATION_FAILURE);
   }
 
   private static void requireTransaction(Connection connection) throws SQLException {

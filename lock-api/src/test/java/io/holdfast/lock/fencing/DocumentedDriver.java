@@ -8,6 +8,7 @@ import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.sql.SQLFeatureNotSupportedException;
 import java.sql.Statement;
+import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -83,6 +84,19 @@ enum DocumentedDriver {
             method.equals("getMetaData")
                 ? proxy(DatabaseMetaData.class, result.get(), reporting)
                 : result.get());
+  }
+
+  /** Returns a connection that adds each statement that it prepares to the list. */
+  static Connection recording(Connection connection, List<String> statements) {
+    return proxy(
+        Connection.class,
+        connection,
+        (method, arguments, result) -> {
+          if (method.equals("prepareStatement")) {
+            statements.add((String) arguments[0]);
+          }
+          return result.get();
+        });
   }
 
   /** Returns a connection whose transaction only its owner can end. */

@@ -14,7 +14,9 @@ import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Collections;
+import java.util.List;
 import java.util.Queue;
+import java.util.Set;
 import java.util.UUID;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -116,7 +118,9 @@ class FenceTest {
   }
 
   private static long stored(Connection database) throws SQLException {
-    return new TokenTable(database, FencingGuard.DEFAULT_TABLE, 0).read("books");
+    return new TokenTable(database, FencingGuard.DEFAULT_TABLE, 0)
+        .read(Set.of("books"))
+        .get("books");
   }
 
   private static void store(Connection database, long token) throws SQLException {
@@ -372,5 +376,18 @@ class FenceTest {
     assertThatThrownBy(() -> guard.claim(primary, lease))
         .isInstanceOf(StaleFencingTokenException.class)
         .hasMessageNotContaining("raised");
+  }
+
+  @Test
+  void claimInTransaction_ofAMultiLock_findsRowsInAnotherCase() throws Exception {
+    try (Statement statement = primary.createStatement()) {
+      statement.execute("ALTER TABLE holdfast_fence ALTER resource VARCHAR_IGNORECASE(512)");
+      statement.execute("INSERT INTO holdfast_fence VALUES ('A', 0)");
+    }
+    Lease both = holders.nextOfAll(List.of("a", "b"));
+    guard.claim(primary, both);
+    primary.setAutoCommit(false);
+
+    assertThat(guard.claimInTransaction(primary, both)).isFalse();
   }
 }

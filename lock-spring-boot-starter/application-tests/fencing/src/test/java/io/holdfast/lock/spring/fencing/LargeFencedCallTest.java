@@ -117,6 +117,15 @@ class LargeFencedCallTest {
     assertThat(jdbc.queryForObject("SELECT count(*) FROM payment", Long.class)).isEqualTo(2100);
   }
 
+  @Test
+  void tenThousandNames_shareTheirStatements() {
+    long before = STATEMENTS.get();
+
+    accounts.locked(ids(10_000), () -> pay(0, false));
+
+    assertThat(STATEMENTS.get() - before).isLessThan(100);
+  }
+
   /** Unlike a time, the memory that a thread allocates does not depend on the machine's load. */
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
