@@ -324,7 +324,7 @@ class WaitLimitTest {
       Lock view = client.lock(HOT).asLock();
       long start = realNanoTime();
 
-      for (int i = 0; i < 5; i++) {
+      for (int i = 0; i < 50; i++) {
         assertThat(view.tryLock(10, TimeUnit.SECONDS)).isFalse();
       }
 
