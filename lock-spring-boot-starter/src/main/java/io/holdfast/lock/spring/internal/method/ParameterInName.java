@@ -21,6 +21,7 @@ final class ParameterInName {
 
   private static final Pattern REFERENCE =
       Pattern.compile("(?U)\\{#?(\\w[\\w.()]*)}|#(\\w+(?:\\.\\w+(?:\\(\\))?)*)");
+  private static final Pattern HASH_TAG = Pattern.compile("(?U)\\{\\w[\\w.()]*}");
   private static final Pattern VARIABLE = Pattern.compile("(?U)#(\\w+)");
 
   /** The same for all methods, so that methods with equal values still share a lock. */
@@ -56,6 +57,12 @@ final class ParameterInName {
                 name.isEmpty() ? DEFAULT_NAME : name,
                 isKotlin ? "[" + list + "]" : keys.size() > 1 ? "{" + list + "}" : list,
                 method.hasParameterNames() ? "" : ", and compile with -parameters"));
+  }
+
+  /** Returns whether the name mentions a parameter only in braces, which also mark a hash tag. */
+  static boolean mayBeHashTag(LockNameResolver.Source declared, LockedMethod method) {
+    String rest = HASH_TAG.matcher(declared.name()).replaceAll("");
+    return correction(new LockNameResolver.Source(rest, declared.keys()), method).isEmpty();
   }
 
   /** Returns the variables of a key, with one spelling for each parameter. */

@@ -7,14 +7,20 @@ import io.holdfast.lock.spring.OnFailure;
 import io.holdfast.lock.spring.core.LockFixture;
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.core.annotation.AliasFor;
 import org.springframework.util.ClassUtils;
 
-/** A name that mentions a parameter causes one warning at startup, wherever it is declared. */
+/** A name that mentions a parameter fails the start, wherever it is declared. */
+@ExtendWith(OutputCaptureExtension.class)
 @Tag("ci")
 class ParameterInNameRefusalTest extends LockFixture {
 
@@ -26,7 +32,7 @@ class ParameterInNameRefusalTest extends LockFixture {
   }
 
   interface Wallets {
-    @DistributedLock("wallet:{id}")
+    @DistributedLock("wallet:#id")
     void inherited(long id);
   }
 
@@ -56,7 +62,7 @@ class ParameterInNameRefusalTest extends LockFixture {
     public void run(long id) {}
   }
 
-  @DistributedLock("cart:{id}")
+  @DistributedLock("cart:{#id}")
   static class WholeClass {
     public void ofClass(long id) {}
   }
@@ -66,6 +72,11 @@ class ParameterInNameRefusalTest extends LockFixture {
   static class InKotlin {
     @DistributedLock("user:#p0")
     public void ofKotlin(long id) {}
+  }
+
+  static class HashTag {
+    @DistributedLock("${lock.name}")
+    public void run(List<String> orders) {}
   }
 
   static class Right {
@@ -92,7 +103,7 @@ class ParameterInNameRefusalTest extends LockFixture {
           """)
   void parameterInName_failsTheStart_withTheRightNameAndKey(String bean, String correction) {
     application()
-        .withPropertyValues("lock.name=invoice:{0}")
+        .withPropertyValues("lock.name=invoice:#p0")
         .withBean(ClassUtils.resolveClassName(getClass().getName() + "$" + bean, null))
         .run(
             context ->
@@ -100,6 +111,18 @@ class ParameterInNameRefusalTest extends LockFixture {
                     context,
                     "so all calls would share one lock",
                     "give this method " + correction));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"{orders}:import", "import:{0}", "import#1:{orders}"})
+  void hashTag_thatLooksLikeAParameter_causesOneWarning(String name, CapturedOutput output) {
+    application()
+        .withPropertyValues("lock.name=" + name)
+        .withBean("first", HashTag.class)
+        .withBean("second", HashTag.class)
+        .run(context -> assertThat(context).hasNotFailed());
+
+    assertThat(output).containsOnlyOnce("\"%s\" is not evaluated".formatted(name));
   }
 
   @Test
