@@ -25,6 +25,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Consumer;
 import javax.sql.rowset.serial.SerialBlob;
 import org.hibernate.Hibernate;
 import org.hibernate.Session;
@@ -35,8 +36,6 @@ import org.springframework.dao.OptimisticLockingFailureException;
 
 /** What becomes of each kind of data that a request has loaded before its lock. */
 abstract class FreshEntitiesContract extends DepositContract {
-
-  private static final Runnable NOTHING = () -> {};
 
   @Test
   void changedRow_updatesTheSameObject() throws Exception {
@@ -56,7 +55,7 @@ abstract class FreshEntitiesContract extends DepositContract {
         () -> {
           wallet().coins.size();
           meanwhile(wallet -> wallet.balance = addCoin(wallet, 3).amount);
-          locked.withoutTransaction(NOTHING);
+          locked.withoutTransaction(() -> {});
 
           assertThat(statementsOf(() -> transaction.executeWithoutResult(status -> {}))).isZero();
         });
@@ -68,7 +67,7 @@ abstract class FreshEntitiesContract extends DepositContract {
         () -> {
           Wallet early = wallet();
           meanwhile(wallet -> wallet.balance = 5);
-          locked.run(NOTHING);
+          locked.run(() -> {});
 
           assertThat(List.of(early.doubled, early.balanceAtLoad)).containsExactly(10, 5);
         });
@@ -135,7 +134,7 @@ abstract class FreshEntitiesContract extends DepositContract {
           List<Seat> seats = all(Seat.class);
           meanwhile(() -> all(Share.class).forEach(share -> share.amount = 3));
           meanwhile(() -> all(Seat.class).forEach(seat -> seat.price = 4));
-          locked.run(NOTHING);
+          locked.run(() -> {});
 
           assertThat(shares).extracting("amount").containsExactly(3, 3);
           assertThat(seats).extracting("price").containsExactly(4, 4);
@@ -155,7 +154,7 @@ abstract class FreshEntitiesContract extends DepositContract {
                 entities.find(Document.class, 0).share = all(Share.class).get(0);
                 entities.find(Document.class, 0).seat = all(Seat.class).get(0);
               });
-          locked.run(NOTHING);
+          locked.run(() -> {});
 
           assertThat(List.of(early.share, early.share.id.person, early.seat))
               .allMatch(entities::contains);
@@ -168,7 +167,7 @@ abstract class FreshEntitiesContract extends DepositContract {
         () -> {
           Wallet early = wallet();
           meanwhile(wallet -> wallet.holder = entities.find(Person.class, 2));
-          locked.run(NOTHING);
+          locked.run(() -> {});
 
           assertThat(early.holder.name()).isEqualTo("person 2");
         });
@@ -292,6 +291,29 @@ abstract class FreshEntitiesContract extends DepositContract {
     wallet.tags.add(step + (wallet.tags.size() + 1));
     wallet.rates.merge("sum", 1, Integer::sum);
     wallet.steps.add(step);
+  }
+
+  @Test
+  void changedSortedSetAndIdBag_keepBothHoldersChanges() throws Exception {
+    save(new Document());
+    Consumer<String> sign =
+        name -> {
+          entities.find(Document.class, 0).authors.add(name);
+          entities.find(Document.class, 0).remarks.add(name);
+        };
+
+    inRequest(
+        () -> {
+          transaction.executeWithoutResult(status -> sign.accept("c"));
+          meanwhile(() -> sign.accept("a"));
+          locked.run(() -> sign.accept("b"));
+
+          assertThat(entities.find(Document.class, 0).authors).containsExactly("a", "b", "c");
+          assertThat(entities.find(Document.class, 0).remarks).hasSize(3);
+        });
+
+    assertThat(jdbc.queryForList("SELECT remarks FROM document_remarks", String.class))
+        .containsExactlyInAnyOrder("a", "b", "c");
   }
 
   @Test
@@ -451,7 +473,7 @@ abstract class FreshEntitiesContract extends DepositContract {
         () -> {
           Wallet early = wallet();
           meanwhile(wallet -> wallet.balance++);
-          locked.run(NOTHING);
+          locked.run(() -> {});
 
           assertThat(List.of(early.holder, early.coins)).noneMatch(Hibernate::isInitialized);
           assertThat(early.holder.name()).isEqualTo("person 1");
@@ -467,7 +489,7 @@ abstract class FreshEntitiesContract extends DepositContract {
         () -> {
           wallet().note = "mine";
           wallet().tags.add("mine");
-          locked.run(NOTHING);
+          locked.run(() -> {});
         });
 
     assertThat(this.<String>stored(wallet -> wallet.note + wallet.tags)).isEqualTo("mine[mine]");
@@ -483,7 +505,7 @@ abstract class FreshEntitiesContract extends DepositContract {
     inRequest(
         () -> {
           transaction.execute(status -> entities.find(Document.class, 0)).title = "mine";
-          locked.run(NOTHING);
+          locked.run(() -> {});
         });
 
     assertThat(jdbc.queryForObject("SELECT title FROM document", String.class)).isEqualTo("mine");
@@ -494,7 +516,7 @@ abstract class FreshEntitiesContract extends DepositContract {
     inRequest(
         () -> {
           wallet().note = "only for the view";
-          locked.withoutTransaction(NOTHING);
+          locked.withoutTransaction(() -> {});
         });
 
     assertThat(this.<String>stored(wallet -> wallet.note)).isNull();
@@ -506,7 +528,7 @@ abstract class FreshEntitiesContract extends DepositContract {
         () -> {
           wallet().coins.get(0).amount = 7;
           meanwhile(wallet -> wallet.balance++);
-          locked.run(NOTHING);
+          locked.run(() -> {});
         });
 
     assertThat(entities.find(Coin.class, 1).amount).isEqualTo(7);
@@ -522,7 +544,7 @@ abstract class FreshEntitiesContract extends DepositContract {
                 wallet().balance = 3;
               });
           wallet().note = "mine";
-          locked.run(NOTHING);
+          locked.run(() -> {});
         });
 
     assertThat(this.<String>stored(wallet -> wallet.note)).isEqualTo("mine");
@@ -588,7 +610,7 @@ abstract class FreshEntitiesContract extends DepositContract {
     inRequest(
         () -> {
           entities.find(Document.class, 0);
-          locked.run(NOTHING);
+          locked.run(() -> {});
           meanwhile(() -> entities.find(Document.class, 0).pages[0]++);
 
           assertRefused("Document.pages#0");
@@ -608,7 +630,7 @@ abstract class FreshEntitiesContract extends DepositContract {
 
   @Test
   void call_withoutEarlierEntities_executesNoStatement() throws Exception {
-    inRequest(() -> assertThat(statementsOf(() -> locked.withoutTransaction(NOTHING))).isZero());
+    inRequest(() -> assertThat(statementsOf(() -> locked.withoutTransaction(() -> {}))).isZero());
   }
 
   @Test
@@ -620,7 +642,7 @@ abstract class FreshEntitiesContract extends DepositContract {
           entities.find(Purse.class, 0);
           entities.getReference(Wallet.class, 1);
 
-          assertThat(statementsOf(() -> locked.withoutTransaction(NOTHING))).isZero();
+          assertThat(statementsOf(() -> locked.withoutTransaction(() -> {}))).isZero();
         });
   }
 
@@ -630,7 +652,7 @@ abstract class FreshEntitiesContract extends DepositContract {
         () -> {
           wallet();
 
-          assertThat(statementsOf(() -> locked.read(() -> locked.permit(NOTHING)))).isZero();
+          assertThat(statementsOf(() -> locked.read(() -> locked.permit(() -> {})))).isZero();
         });
   }
 
@@ -641,7 +663,7 @@ abstract class FreshEntitiesContract extends DepositContract {
         () -> {
           entities.find(Person.class, 1);
 
-          assertThat(statementsOf(() -> controller.lock(way, NOTHING))).isOne();
+          assertThat(statementsOf(() -> controller.lock(way, () -> {}))).isOne();
         });
   }
 
@@ -651,7 +673,7 @@ abstract class FreshEntitiesContract extends DepositContract {
         () -> {
           entities.find(Person.class, 1);
 
-          assertThat(statementsOf(() -> locked.withoutTransaction(() -> locked.run(NOTHING))))
+          assertThat(statementsOf(() -> locked.withoutTransaction(() -> locked.run(() -> {}))))
               .isOne();
         });
   }
@@ -715,13 +737,13 @@ abstract class FreshEntitiesContract extends DepositContract {
               .createQuery("FROM Wallet w LEFT JOIN FETCH w.card LEFT JOIN FETCH w.tags")
               .getResultList();
 
-          assertThat(statementsOf(() -> locked.withoutTransaction(NOTHING))).isEqualTo(2);
+          assertThat(statementsOf(() -> locked.withoutTransaction(() -> {}))).isEqualTo(2);
         });
   }
 
   private void assertRefused(String problem) {
     assertThatIllegalStateException()
-        .isThrownBy(() -> locked.run(NOTHING))
+        .isThrownBy(() -> locked.run(() -> {}))
         .withMessageContainingAll("Lock 'wallet' is refused", problem);
   }
 

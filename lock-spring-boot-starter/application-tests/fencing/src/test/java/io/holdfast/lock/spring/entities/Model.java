@@ -35,12 +35,17 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import org.hibernate.annotations.CollectionId;
+import org.hibernate.annotations.CollectionIdJdbcTypeCode;
 import org.hibernate.annotations.Filter;
 import org.hibernate.annotations.FilterDef;
 import org.hibernate.annotations.Formula;
 import org.hibernate.annotations.JdbcTypeCode;
 import org.hibernate.annotations.ParamDef;
 import org.hibernate.annotations.SQLRestriction;
+import org.hibernate.annotations.SortNatural;
 import org.hibernate.type.SqlTypes;
 
 /** Entities with each common kind of mapping. */
@@ -242,7 +247,7 @@ final class Model {
     public int columns;
   }
 
-  /** An entity with large objects, JSON, an array, and associations with composite keys. */
+  /** An entity with large objects, JSON, rare collections, and associations with composite keys. */
   @Entity(name = "Document")
   static class Document {
     @Id int id;
@@ -258,6 +263,13 @@ final class Model {
     Layout layout;
 
     @ElementCollection @OrderColumn int[] pages;
+    @ElementCollection @SortNatural SortedSet<String> authors = new TreeSet<>();
+
+    @ElementCollection
+    @CollectionId(column = @Column(name = "id"), generator = "increment")
+    @CollectionIdJdbcTypeCode(SqlTypes.INTEGER)
+    List<String> remarks = new ArrayList<>();
+
     @ManyToOne Share share;
 
     @ManyToOne(fetch = FetchType.LAZY)
