@@ -23,6 +23,7 @@ import java.time.Instant;
 import java.time.LocalDate;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
@@ -251,9 +252,14 @@ class JobSamplesIT {
   }
 
   private void start(Class<?>... jobs) {
+    start(List.of(), jobs);
+  }
+
+  private void start(List<String> properties, Class<?>... jobs) {
     Stream<Class<?>> common = Stream.of(Application.class, ManualScheduler.class, Reports.class);
     instances =
-        new TwoInstancesFixture(Stream.concat(common, Stream.of(jobs)).toArray(Class<?>[]::new));
+        new TwoInstancesFixture(
+            properties, Stream.concat(common, Stream.of(jobs)).toArray(Class<?>[]::new));
     instances.jdbc().sql(Document.named("docs/jobs.md").code("sql").get(0)).update();
     instances.redis().advance(Duration.ofHours(3)); // The latest 03:00 is now that of today.
   }
@@ -284,7 +290,7 @@ class JobSamplesIT {
   @ValueSource(
       strings = {
         "BUSY           | none                  | 1 | 1",
-        "LOSS_NOTICED   | LeaseLostException    | 2 | 2",
+        "LOSS_NOTICED   | none                  | 2 | 2",
         "LOSS_UNNOTICED | none                  | 2 | 2",
         "THROWS         | IllegalStateException | 1 | 1",
         "REPEATED       | none                  | 1 | 1",
@@ -356,7 +362,7 @@ class JobSamplesIT {
   }
 
   @Test
-  void invoices_ofARunThatLosesItsLease_areCommittedOnlyByTheNextHolder() {
+  void invoices_ofARunThatLosesItsLease_areCommittedOnce() {
     start(Invoicing.class, Invoices.class);
     CompletableFuture<Void> lost = new CompletableFuture<>();
     CompletableFuture<Void> other = lost.thenRunAsync(() -> lastNight(instances.second()));
@@ -367,10 +373,9 @@ class JobSamplesIT {
           lost.complete(null);
         });
 
-    assertThatThrownBy(() -> lastNight(instances.first())).isInstanceOf(LeaseLostException.class);
-    other.join();
+    lastNight(instances.first());
 
-    assertThat(instances.runs()).isEqualTo(2);
+    assertThatThrownBy(other::join).hasCauseInstanceOf(DuplicateKeyException.class);
     assertThat(instances.commits()).isOne();
   }
 
@@ -441,8 +446,18 @@ class JobSamplesIT {
   }
 
   @Test
-  void runThatOutlastsMaxHold_withTheExclusions_completesOnce() {
-    start(WithRetries.class);
+  void runThatOutlastsMaxHold_byDefault_isNotRetried() {
+    start(WithAllRetries.class);
+    instances.duringNextWork(JobSamplesIT::awaitLoss);
+
+    lastNight(instances.first());
+
+    assertThat(instances.commits()).isOne();
+  }
+
+  @Test
+  void runThatFailsOnLoss_withTheExclusions_completesOnce() {
+    start(List.of("holdfast.lock.fail-on-loss=true"), WithRetries.class);
     instances.duringNextWork(JobSamplesIT::awaitLoss);
 
     assertThatThrownBy(() -> lastNight(instances.first())).isInstanceOf(LeaseLostException.class);
@@ -451,8 +466,8 @@ class JobSamplesIT {
   }
 
   @Test
-  void runThatOutlastsMaxHold_withoutTheExclusions_completesAgain() {
-    start(WithAllRetries.class);
+  void runThatFailsOnLoss_withoutTheExclusions_completesAgain() {
+    start(List.of("holdfast.lock.fail-on-loss=true"), WithAllRetries.class);
     instances.duringNextWork(JobSamplesIT::awaitLoss);
 
     lastNight(instances.first());
@@ -471,7 +486,7 @@ class JobSamplesIT {
         event        | exception                | runs | commits
         BUSY         | none                     | 1    | 1
         REDIS_DOWN   | LockUnavailableException | 0    | 0
-        LOSS_NOTICED | LeaseLostException       | 2    | 2
+        LOSS_NOTICED | none                     | 2    | 2
         REPEATED     | none                     | 2    | 2
         STOP         | none                     | 1    | 1
         CRASH        | none                     | 2    | 2

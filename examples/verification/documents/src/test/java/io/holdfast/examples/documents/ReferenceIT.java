@@ -402,7 +402,7 @@ class ReferenceIT {
         event          | exception                | runs | commits
         BUSY           | LockTimeoutException     | 1    | 1
         REDIS_DOWN     | LockUnavailableException | 0    | 0
-        LOSS_NOTICED   | LeaseLostException       | 2    | 2
+        LOSS_NOTICED   | none                     | 2    | 2
         THROWS         | IllegalStateException    | 1    | 1
         STOP           | none                     | 1    | 1
         CRASH          | none                     | 2    | 2
@@ -444,7 +444,7 @@ class ReferenceIT {
         event          | exception                | runs | commits
         BUSY           | LockTimeoutException     | 1    | 1
         REDIS_DOWN     | none                     | 1    | 1
-        LOSS_NOTICED   | LeaseLostException       | 2    | 2
+        LOSS_NOTICED   | none                     | 2    | 2
         LOSS_UNNOTICED | none                     | 2    | 2
         THROWS         | IllegalStateException    | 1    | 1
         REPEATED       | none                     | 2    | 2
@@ -474,7 +474,7 @@ class ReferenceIT {
         event          | exception                | runs | commits
         BUSY           | none                     | 1    | 1
         REDIS_DOWN     | LockUnavailableException | 0    | 0
-        LOSS_NOTICED   | LeaseLostException       | 2    | 2
+        LOSS_NOTICED   | none                     | 2    | 2
         LOSS_UNNOTICED | none                     | 2    | 2
         REPEATED       | none                     | 1    | 1
         STOP           | none                     | 1    | 1
@@ -513,14 +513,14 @@ class ReferenceIT {
   }
 
   @Test
-  void guardedUnlock_hidesANoticedLoss() {
+  void guardedUnlock_afterANoticedLoss_rollsTheTransactionBack() {
     instances.assertOutcomes(
         instance ->
             new RedissonCode(null, locks(instance), (order, token) -> work(instance).run())
                 .ported(instance.getBean(TransactionTemplate.class)),
         """
         event          | exception                | runs | commits
-        LOSS_NOTICED   | none                     | 2    | 2
+        LOSS_NOTICED   | LeaseLostException       | 2    | 1
         """);
   }
 

@@ -280,12 +280,10 @@ public final class TwoInstancesFixture implements AutoCloseable {
   private List<String> connection(String uris) {
     return masters.size() == 1
         ? List.of(
-            "holdfast.lock.key-prefix=holdfast",
             "holdfast.lock.redis.uri=" + uris,
             "holdfast.lock.redis.request-timeout=30s",
             "holdfast.lock.redis.connect-timeout=2m")
         : List.of(
-            "holdfast.lock.key-prefix=holdfast",
             "holdfast.lock.redis.uri=",
             "holdfast.lock.redlock.nodes=" + uris,
             "holdfast.lock.redlock.node-timeout=5s",

@@ -22,7 +22,8 @@ class ProbedPublishers {
 
   private static final String LOCK = "publisher";
 
-  @DistributedLock(LOCK)
+  /** The permission lets two calls of one transaction overlap. */
+  @DistributedLock(name = LOCK, allowInTransaction = true)
   public Mono<Void> run(Runnable action, Mono<Void> result) {
     action.run();
     return result;

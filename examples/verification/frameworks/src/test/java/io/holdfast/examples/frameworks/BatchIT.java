@@ -63,12 +63,19 @@ class BatchIT {
   static class Writer {
     @Autowired Work work;
 
-    @DistributedLock(name = "account", key = "#{#chunk.items.![account]}")
+    @DistributedLock(
+        name = "account",
+        key = "#{#chunk.items.![account]}",
+        allowInTransaction = true)
     public void write(Chunk<? extends Payment> chunk) {
       chunk.forEach(payment -> work.run());
     }
 
-    @DistributedLock(name = "wallet", key = "#{#chunk.items.![account]}", fenced = true)
+    @DistributedLock(
+        name = "wallet",
+        key = "#{#chunk.items.![account]}",
+        fenced = true,
+        allowInTransaction = true)
     public void writeFenced(Chunk<? extends Payment> chunk) {
       chunk.forEach(payment -> work.run());
     }

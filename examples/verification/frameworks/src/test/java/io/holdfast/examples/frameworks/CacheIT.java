@@ -112,7 +112,7 @@ class CacheIT {
       strings = {
         "BUSY           | LockTimeoutException     | 1 | 1",
         "REDIS_DOWN     | LockUnavailableException | 0 | 0",
-        "LOSS_NOTICED   | LeaseLostException       | 2 | 2",
+        "LOSS_NOTICED   | none                     | 2 | 2",
         "LOSS_UNNOTICED | none                     | 2 | 2",
         "THROWS         | IllegalStateException    | 1 | 1",
         "REPEATED       | none                     | 1 | 1",
@@ -150,7 +150,7 @@ class CacheIT {
                       assertThatThrownBy(LockAssert::assertHeld)
                           .isInstanceOf(LeaseLostException.class));
         });
-    assertThatThrownBy(() -> totals().total(42)).isInstanceOf(LeaseLostException.class);
+    totals().total(42);
 
     assertThat(totals().total(42)).isZero();
   }

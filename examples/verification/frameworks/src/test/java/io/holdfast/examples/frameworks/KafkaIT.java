@@ -53,6 +53,7 @@ import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.Primary;
 import org.springframework.jdbc.core.simple.JdbcClient;
 import org.springframework.kafka.annotation.KafkaListener;
+import org.springframework.kafka.core.KafkaTemplate;
 import org.springframework.kafka.listener.BatchListenerFailedException;
 import org.springframework.kafka.listener.ConsumerRecordRecoverer;
 import org.springframework.kafka.test.EmbeddedKafkaKraftBroker;
@@ -145,6 +146,20 @@ class KafkaIT {
     }
   }
 
+  /** The container begins a transaction of Kafka before it calls the listener. */
+  static class InKafkasTransaction {
+    @Autowired Work work;
+    @Autowired KafkaTemplate<?, ?> kafka;
+
+    @KafkaListener(topics = TOPIC)
+    @Transactional("transactionManager")
+    @DistributedLock(name = "account", key = "#{#payment.key()}")
+    public void onPayment(ConsumerRecord<String, String> payment) {
+      assertThat(kafka.inTransaction()).isTrue();
+      work.run();
+    }
+  }
+
   static class NamingTheRecord {
     @Autowired Work work;
 
@@ -191,6 +206,9 @@ class KafkaIT {
   @BeforeAll
   static void startBroker() {
     broker = new EmbeddedKafkaKraftBroker(1, 2, TOPIC);
+    broker.brokerProperty("transaction.state.log.replication.factor", "1");
+    broker.brokerProperty("transaction.state.log.min.isr", "1");
+    broker.brokerProperty("transaction.state.log.num.partitions", "1");
     broker.setAdminTimeout(90);
     broker.afterPropertiesSet();
     admin = Admin.create(Map.of("bootstrap.servers", broker.getBrokersAsString()));
@@ -228,6 +246,16 @@ class KafkaIT {
   }
 
   @Test
+  void listener_insideATransactionOfKafka_isNotRefused() throws Exception {
+    List<String> settings = List.of("spring.kafka.producer.transaction-id-prefix=${instance}-");
+    try (var instances = start(settings, InKafkasTransaction.class)) {
+      pay(instances.first());
+
+      assertThat(instances.commits()).isOne();
+    }
+  }
+
+  @Test
   void listener_withoutTheHandler_dropsTheRecord() {
     try (var instances = start(List.of(), KafkaCode.Payments.class)) {
       instances.assertOutcomes(KafkaIT::pay, RECORD_IS_DROPPED);
@@ -235,13 +263,13 @@ class KafkaIT {
   }
 
   @Test
-  void listener_withoutATransaction_commitsARecordTwice() {
+  void listener_withoutATransaction_commitsARecordTwiceOnlyIfItThrows() {
     try (var instances = start(List.of(), WithoutATransaction.class, KafkaCode.Errors.class)) {
       instances.assertOutcomes(
           KafkaIT::pay,
           """
           event          | exception | runs | commits
-          LOSS_NOTICED   | none      | 3    | 3
+          LOSS_NOTICED   | none      | 2    | 2
           THROWS         | none      | 2    | 2
           """);
     }

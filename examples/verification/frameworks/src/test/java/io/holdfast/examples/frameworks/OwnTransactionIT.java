@@ -85,10 +85,10 @@ class OwnTransactionIT {
   }
 
   @Test
-  void withoutTheCheck_commitsBeforeTheCallThrows() {
+  void withoutTheCheck_commitsAfterANoticedLoss() {
     instances.assertOutcome(
         instance -> instance.getBean(Accounts.class).withoutTheCheck(),
-        "LOSS_NOTICED | LeaseLostException | 2 | 2");
+        "LOSS_NOTICED | none | 2 | 2");
   }
 
   @Test

@@ -6,6 +6,7 @@ import io.holdfast.server.embedded.TlsCertificate;
 import io.holdfast.server.testing.FreePort;
 import io.holdfast.server.testing.RealRedis;
 import io.holdfast.server.testing.RespClient;
+import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -34,8 +35,11 @@ final class SecuredRedis implements AutoCloseable {
       }
     }
 
+    /** A Sentinel that promotes a replica closes all of its connections, also that of a poll. */
     void awaitReply(String part, String... words) {
-      await().until(() -> command(words), reply -> reply.contains(part));
+      await()
+          .ignoreException(UncheckedIOException.class)
+          .until(() -> command(words), reply -> reply.contains(part));
     }
   }
 

@@ -1,6 +1,7 @@
 package io.holdfast.lock.spring.jpa;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.springframework.test.web.servlet.request.MockMvcRequestBuilders.post;
 
 import io.holdfast.lock.spring.DistributedLock;
@@ -174,10 +175,17 @@ class OutdatedEntityTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"find, true", "refresh, false", "new transaction, false"})
-  void transactionThatBeganEarlier_sellsTwiceWithoutRemedy(String how, boolean isSoldTwice) {
-    Boolean sold = transaction.execute(status -> shop.order(how));
-    assertThat(sold).isEqualTo(isSoldTwice);
+  @ValueSource(strings = {"find", "refresh"})
+  void transactionThatBeganEarlier_isRefused(String how) {
+    assertThatIllegalStateException()
+        .isThrownBy(() -> transaction.execute(status -> shop.order(how)))
+        .withMessageContaining("requests lock 'stock' inside the transaction");
+  }
+
+  @Test
+  void newTransaction_insideOneThatBeganEarlier_sellsOnce() {
+    Boolean isSoldTwice = transaction.execute(status -> shop.order("new transaction"));
+    assertThat(isSoldTwice).isFalse();
   }
 
   /** The aspect that the annotation replaces may have begun the transaction. */

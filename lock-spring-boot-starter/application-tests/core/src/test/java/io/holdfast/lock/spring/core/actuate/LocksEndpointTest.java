@@ -133,6 +133,7 @@ class LocksEndpointTest extends LockFixture {
             "spring.main.banner-mode=off",
             "spring.application.name=shop",
             "holdfast.lock.key-prefix=holdfast",
+            "holdfast.lock.mistakes=warn",
             "spring.autoconfigure.exclude=" + String.join(",", EXCLUDED),
             "holdfast.lock.redis.uri=" + redis().uri(),
             EXPOSED)

@@ -329,10 +329,9 @@ class JobRecognitionTest extends VirtualJobs {
   }
 
   @Test
-  void jobThatItsOwnBeanRegisters_causesAWarningAtTheStart(CapturedOutput output) {
-    start(RegistersItself.class, "job.cron=-");
-
-    assertThat(errors(output)).singleElement().asString().contains("WARN", "another bean");
+  void jobThatItsOwnBeanRegisters_failsTheStart() {
+    assertThatThrownBy(() -> start(RegistersItself.class, "job.cron=-"))
+        .hasMessageContainingAll("configureTasks", "bypasses the proxy");
   }
 
   @Test

@@ -94,7 +94,6 @@ class DatabaseAdviceTest {
     new ApplicationContextRunner()
         .withPropertyValues(
             "holdfast.lock.embedded=true",
-            "holdfast.lock.mistakes=fail",
             "holdfast.lock.wait-time=1m",
             "holdfast.lock.redis.request-timeout=30s",
             "holdfast.lock.redis.connect-timeout=2m")
@@ -128,7 +127,8 @@ class DatabaseAdviceTest {
                 assertThat(primary.getHikariPoolMXBean().getIdleConnections()).isEqualTo(idle);
               });
           waiter.join();
-        });
+        },
+        "holdfast.lock.accepted-mistakes=*");
   }
 
   @Test

@@ -79,6 +79,9 @@ class HibernateCacheTest {
   private final ApplicationContextRunner application =
       Bank.application().withUserConfiguration(Jpa.class);
 
+  private final ApplicationContextRunner withLocksInTransactions =
+      application.withPropertyValues("holdfast.lock.accepted-mistakes=account");
+
   private static long cachedBalance(EntityManagerFactory jpa, boolean byQuery) {
     try (EntityManager entities = jpa.createEntityManager()) {
       return byQuery
@@ -137,7 +140,7 @@ class HibernateCacheTest {
 
   @Test
   void claim_usesTheConnectionThatTheThreadHas() {
-    application.run(
+    withLocksInTransactions.run(
         context -> {
           Bank bank = context.getBean(Bank.class);
           EntityManagerFactory jpa = context.getBean(EntityManagerFactory.class);
@@ -160,7 +163,7 @@ class HibernateCacheTest {
 
   @Test
   void claim_inATransactionThatHasRead_waitsForAStatementAndIsReported(CapturedOutput output) {
-    application.run(
+    withLocksInTransactions.run(
         context -> {
           Bank bank = context.getBean(Bank.class);
           JdbcTemplate jdbc = new JdbcTemplate(context.getBean(DataSource.class));

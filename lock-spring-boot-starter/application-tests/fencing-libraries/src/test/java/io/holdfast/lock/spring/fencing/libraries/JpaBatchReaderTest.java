@@ -66,7 +66,7 @@ class JpaBatchReaderTest {
     @PersistenceContext EntityManager entities;
 
     @Transactional
-    @DistributedLock(name = "wallet", key = "#{#id}")
+    @DistributedLock(name = "wallet", key = "#{#id}", allowInTransaction = true)
     public void add(long id, int amount) {
       entities.find(Wallet.class, id).balance += amount;
     }
