@@ -167,8 +167,7 @@ class DatabaseChoiceTest {
   void holderThatIsAlone_usesTheSameDatabasesAsWithoutFencing(
       Routing routing, Cache cache, CapturedOutput output) {
     Bank.application()
-        .withPropertyValues(
-            "holdfast.lock.accepted-mistakes=unfenced-writer:" + Shop.class.getName() + ".plain")
+        .withPropertyValues("holdfast.lock.accepted-mistakes=shop")
         .withBean(Shop.class)
         .withInitializer(context -> register((GenericApplicationContext) context, routing, cache))
         .run(
