@@ -1,6 +1,7 @@
 package io.holdfast.lock.spring;
 
 import io.holdfast.lock.spring.internal.call.CallLease;
+import io.holdfast.lock.spring.internal.call.ManagedTransactions;
 import io.holdfast.lock.spring.internal.call.SharedLease;
 import io.holdfast.lock.spring.internal.call.Transactions;
 import java.util.ArrayList;
@@ -15,7 +16,7 @@ import java.util.List;
  */
 public record HeldLock(String name, long fencingToken, boolean fenced) {
 
-  private static final Transactions TRANSACTIONS = Transactions.ofThreads();
+  private static final Transactions TRANSACTIONS = ManagedTransactions.ofThreads();
 
   /**
    * Returns the locks that are held on this thread: first the locks of the innermost locked call,
@@ -29,7 +30,13 @@ public record HeldLock(String name, long fencingToken, boolean fenced) {
   public static List<HeldLock> current() {
     List<HeldLock> held = new ArrayList<>();
     for (CallLease call = CallLease.current(); call != null; call = call.outer()) {
-      held.addAll(call.locks());
+      for (String name : call.names()) {
+        for (SharedLease shared : call.leases()) {
+          if (shared.has(name)) {
+            held.add(new HeldLock(name, shared.fencingToken(name), call.operation().fenced()));
+          }
+        }
+      }
     }
     for (SharedLease kept : TRANSACTIONS.kept()) {
       for (String name : kept.request().names()) {

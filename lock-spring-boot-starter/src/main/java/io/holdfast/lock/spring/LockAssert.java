@@ -1,6 +1,7 @@
 package io.holdfast.lock.spring;
 
 import io.holdfast.lock.spring.internal.call.CallLease;
+import io.holdfast.lock.spring.internal.call.ManagedTransactions;
 import io.holdfast.lock.spring.internal.call.SharedLease;
 import io.holdfast.lock.spring.internal.call.Transactions;
 import java.util.List;
@@ -20,7 +21,7 @@ import java.util.List;
 public final class LockAssert {
 
   private static final ThreadLocal<Boolean> ALL_PASS = ThreadLocal.withInitial(() -> false);
-  private static final Transactions TRANSACTIONS = Transactions.ofThreads();
+  private static final Transactions TRANSACTIONS = ManagedTransactions.ofThreads();
 
   private LockAssert() {}
 

@@ -3,11 +3,10 @@ package io.holdfast.lock.spring.internal.call;
 import io.holdfast.lock.LeaseLostException;
 import io.holdfast.lock.spi.BlockingWait;
 import io.holdfast.lock.spring.FencingToken;
-import io.holdfast.lock.spring.HeldLock;
 import io.holdfast.lock.spring.internal.method.LockOperation;
-import java.time.Instant;
-import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -27,10 +26,10 @@ public final class CallLease {
     @Nullable Object run() throws Throwable;
   }
 
-  /** Records the end of a job's run, while its lock is still held. The stage must not fail. */
+  /** Runs at the end of a call, while its locks are still held. The stage must not fail. */
   @FunctionalInterface
-  public interface RunEnd {
-    CompletionStage<?> record(@Nullable Throwable failure);
+  public interface LastStep {
+    CompletionStage<?> run(@Nullable Throwable failure);
   }
 
   private static final ThreadLocal<@Nullable CallLease> CURRENT = new ThreadLocal<>();
@@ -40,12 +39,9 @@ public final class CallLease {
   private final List<SharedLease> leases;
   private final @Nullable SharedLease acquired;
   private final @Nullable CallLease outer;
-  private volatile @Nullable RunEnd runEnd;
-  private volatile @Nullable Instant scheduledTime;
-  private volatile @Nullable FencedCall fenced;
+  private volatile Map<Class<?>, Object> attachments = Map.of();
+  private volatile @Nullable LastStep lastStep;
   private volatile @Nullable Throwable failure;
-  private volatile boolean hasBegunCommit;
-  private volatile boolean hasCommitted;
 
   /**
    * Creates the lease of a call, which is a user of each of the given leases until it is closed.
@@ -67,11 +63,6 @@ public final class CallLease {
     this.leases = leases;
     this.acquired = acquired;
     this.outer = outer;
-    // A reactive call may get its lease on any thread.
-    Instant ofOuter = outer == null ? null : outer.scheduledTime;
-    Instant inherited =
-        operation.executionModel().isPublisher() ? ofOuter : ScheduledTime.current();
-    this.scheduledTime = inherited == null || operation.method().isJob() ? null : inherited;
   }
 
   /** Returns the innermost call on this thread. */
@@ -83,7 +74,7 @@ public final class CallLease {
     return outer;
   }
 
-  LockOperation operation() {
+  public LockOperation operation() {
     return operation;
   }
 
@@ -138,7 +129,7 @@ public final class CallLease {
 
   /** Unless a transaction keeps a lease, only the calls within its first call can find it. */
   private boolean mayHaveSiblings(SharedLease shared) {
-    return (shared != acquired || shared.policy() != TransactionPolicy.RELEASE)
+    return (shared != acquired || shared.scope() != SharedLease.Scope.CALL)
         && shared.request().operation().isExclusive();
   }
 
@@ -166,22 +157,15 @@ public final class CallLease {
     return null;
   }
 
-  /** Returns the locks that the call needs, in the order of their names. */
-  public List<HeldLock> locks() {
-    List<HeldLock> locks = new ArrayList<>(names.size());
-    for (String name : names) {
-      for (SharedLease shared : leases) {
-        if (shared.has(name)) {
-          locks.add(new HeldLock(name, shared.fencingToken(name), operation.fenced()));
-        }
-      }
-    }
-    return locks;
-  }
-
   /** Returns the greatest fencing token of its locks. */
   public long fencingToken() {
-    return locks().stream().mapToLong(HeldLock::fencingToken).max().orElse(0);
+    long greatest = 0;
+    for (SharedLease shared : leases) {
+      for (String name : namesOf(shared)) {
+        greatest = Math.max(greatest, shared.fencingToken(name));
+      }
+    }
+    return greatest;
   }
 
   /** Returns the arguments with the fencing token filled in, if the method takes it. */
@@ -204,11 +188,9 @@ public final class CallLease {
   /** Runs the body on this thread, where calls within it find this lease. */
   @Nullable Object run(Body body) throws Throwable {
     CallLease before = enter();
-    Instant previous = ScheduledTime.replace(scheduledTime);
     try {
       return body.run();
     } finally {
-      ScheduledTime.replace(previous);
       exit(before);
     }
   }
@@ -236,28 +218,21 @@ public final class CallLease {
     return () -> removals.forEach(Runnable::run);
   }
 
-  /** Makes its leases apply to the database work of each thread that has entered it. */
-  void fence(FencedCall call) {
-    fenced = call;
+  /** Stores the state of a feature with this call, and replaces an earlier value of the type. */
+  public synchronized <T> void attach(Class<T> type, T value) {
+    Map<Class<?>, Object> changed = new HashMap<>(attachments);
+    changed.put(type, value);
+    attachments = changed;
   }
 
-  @Nullable FencedCall fenced() {
-    return fenced;
+  /** Returns the attached value of the type; null if there is none. */
+  public <T> @Nullable T find(Class<T> type) {
+    return type.cast(attachments.get(type));
   }
 
-  /** Makes this call a scheduled run of a job. Only a cron schedule has a time. */
-  public void beginJobRun(@Nullable Instant time, RunEnd end) {
-    scheduledTime = time;
-    runEnd = end;
-  }
-
-  /** Returns the time of its run, or of the enclosing run. A direct call of a job has none. */
-  public @Nullable Instant scheduledTime() {
-    return scheduledTime;
-  }
-
-  public boolean isJobRun() {
-    return runEnd != null;
+  /** Sets the step that the release of its locks waits for. */
+  public void beforeClose(LastStep step) {
+    lastStep = step;
   }
 
   /** Notes that the subscriber has cancelled the body before its end. */
@@ -269,10 +244,10 @@ public final class CallLease {
   public void close() {
     stop();
     noteSuccess();
-    RunEnd end = runEnd;
+    LastStep step = lastStep;
     try {
-      if (end != null) {
-        BlockingWait.join(end.record(failure));
+      if (step != null) {
+        BlockingWait.join(step.run(failure));
       }
     } finally {
       leases.forEach(SharedLease::leave);
@@ -283,10 +258,10 @@ public final class CallLease {
   CompletionStage<?> closeAsync() {
     stop();
     noteSuccess();
-    RunEnd end = runEnd;
-    return end == null
+    LastStep step = lastStep;
+    return step == null
         ? SharedLease.leaveAll(leases)
-        : end.record(failure).thenCompose(recorded -> SharedLease.leaveAll(leases));
+        : step.run(failure).thenCompose(any -> SharedLease.leaveAll(leases));
   }
 
   /** A call that has failed may be repeated within the transaction that keeps its lease. */
@@ -327,31 +302,5 @@ public final class CallLease {
       }
     }
     return null;
-  }
-
-  /** Notes that a writing transaction within the call begins to commit under valid leases. */
-  void beginCommit() {
-    hasBegunCommit = true;
-  }
-
-  boolean hasBegunCommit() {
-    return hasBegunCommit;
-  }
-
-  /** Notes that a transaction within the call has committed under valid leases. */
-  void committed() {
-    hasCommitted = true;
-  }
-
-  /**
-   * Returns the loss that fails the call although its body has succeeded, or null. After a commit
-   * there is none, because the caller would repeat work that has been done.
-   */
-  @Nullable LeaseLostException fatalLoss() {
-    LeaseLostException loss = operation.failOnLoss() && !hasCommitted ? loss() : null;
-    return loss == null
-        ? null
-        : new LeaseLostException(
-            loss, "The method has run to its end, so its work may be committed.");
   }
 }

@@ -57,7 +57,7 @@ final class ReactiveCoroutines {
     Continuation<?> caller = (Continuation<?>) Objects.requireNonNull(arguments[last]);
     @Nullable Object[] watched = arguments.clone();
     CoroutineContext context = caller.getContext().plus(new JobWatch(work));
-    Instant time = lease.scheduledTime();
+    Instant time = ScheduledTime.of(lease);
     if (time != null || lease.operation().method().isJob()) {
       // A flow gets no such element, because flowOn can leave the value on a thread.
       context = context.plus(ThreadContextElementKt.asContextElement(ScheduledTime.CURRENT, time));

@@ -6,6 +6,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import org.aopalliance.intercept.MethodInterceptor;
 import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.framework.ReflectiveMethodInvocation;
@@ -41,7 +42,7 @@ final class ScheduledInvocation extends ReflectiveMethodInvocation {
   /**
    * Returns the rest of a call that has reached the lock; the call itself if its rest is unknown.
    */
-  static MethodInvocation after(LockInterceptor lock, MethodInvocation call, Instant time) {
+  static MethodInvocation after(MethodInterceptor lock, MethodInvocation call, Instant time) {
     if (CHAIN == null
         || !CHAIN.trySetAccessible()
         || !(call instanceof ReflectiveMethodInvocation original)) {

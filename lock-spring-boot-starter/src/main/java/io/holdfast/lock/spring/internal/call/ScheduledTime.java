@@ -4,14 +4,38 @@ import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The scheduled time of the job's run that this thread works for. A locked call sets it wherever it
- * enters the application's code, so the innermost call decides.
+ * The scheduled time of the job's run that this thread works for. Jobs and reactive calls set it
+ * wherever they enter the application's code, so the innermost of them decides.
  */
 public final class ScheduledTime {
 
   static final ThreadLocal<@Nullable Instant> CURRENT = new ThreadLocal<>();
 
+  private record OfCall(Instant time) {}
+
   private ScheduledTime() {}
+
+  /**
+   * Returns the time of a job's run or a reactive call within it. A direct call of a job has none.
+   */
+  public static @Nullable Instant of(CallLease call) {
+    OfCall found = call.find(OfCall.class);
+    return found == null ? null : found.time();
+  }
+
+  public static void set(CallLease call, Instant time) {
+    call.attach(OfCall.class, new OfCall(time));
+  }
+
+  /** Runs the body of a call with the time of that call. */
+  public static @Nullable Object run(CallLease call, CallLease.Body body) throws Throwable {
+    Instant previous = replace(of(call));
+    try {
+      return body.run();
+    } finally {
+      replace(previous);
+    }
+  }
 
   /** Returns the time; null outside the run of a cron schedule. */
   public static @Nullable Instant current() {

@@ -1,7 +1,7 @@
 package io.holdfast.lock.spring.internal.job;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import io.holdfast.lock.spring.internal.call.LockInterceptor;
+import io.holdfast.lock.spring.internal.call.ScheduledCalls;
 import io.holdfast.lock.spring.internal.method.LockAnnotations;
 import io.holdfast.lock.spring.internal.method.LockOperation;
 import io.holdfast.lock.spring.internal.method.LockOperationSource;
@@ -25,7 +25,7 @@ public final class JobBeans {
 
   private final ListableBeanFactory beans;
   private final LockOperationSource operations;
-  private final LockInterceptor interceptor;
+  private final ScheduledCalls calls;
   private final Consumer<LockOperation> requireClient;
 
   /** The beans with jobs that are created at startup; null afterwards. */
@@ -40,11 +40,11 @@ public final class JobBeans {
   public JobBeans(
       ListableBeanFactory beans,
       LockOperationSource operations,
-      LockInterceptor interceptor,
+      ScheduledCalls calls,
       Consumer<LockOperation> requireClient) {
     this.beans = beans;
     this.operations = operations;
-    this.interceptor = interceptor;
+    this.calls = calls;
     this.requireClient = requireClient;
   }
 
@@ -67,7 +67,7 @@ public final class JobBeans {
       deferred = null;
     }
     jobs(operationsByBean.values().stream().flatMap(Set::stream).toList())
-        .forEach(jobs -> jobs.declare(operationsByBean, interceptor));
+        .forEach(jobs -> jobs.declare(operationsByBean, calls));
     created.forEach(this::declare);
   }
 
@@ -94,7 +94,7 @@ public final class JobBeans {
     List<LockOperation> found = jobsOf(bean);
     found.forEach(requireClient);
     for (DistributedJobs jobs : jobs(found)) {
-      found.forEach(job -> jobs.declare(name, bean, job, interceptor));
+      found.forEach(job -> jobs.declare(name, bean, job, calls));
     }
   }
 

@@ -70,7 +70,7 @@ final class JobCalls implements ScheduledCall.Source {
   @Override
   public @Nullable ScheduledCall current(@Nullable CallLease outer, boolean isOfScheduler) {
     for (CallLease call = outer; call != null; call = call.outer()) {
-      if (call.isJobRun()) {
+      if (call.find(Job.class) != null) {
         return null; // The calls that a running job makes are direct calls.
       }
     }

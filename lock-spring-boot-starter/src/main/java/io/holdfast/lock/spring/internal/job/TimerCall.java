@@ -122,7 +122,7 @@ final class TimerCall {
             job, tick.with(job.catchUp()), isRegular.getAndSet(false), transactions, onFailure);
     if (lease != null && CURRENT.get() == this) {
       // A Kotlin flow starts after its subscription has returned, but within the task.
-      ScheduledTime.replace(lease.scheduledTime());
+      ScheduledTime.replace(ScheduledTime.of(lease));
     }
     return lease;
   }

@@ -263,12 +263,12 @@ class AsyncResultTest extends CallFixture {
   @Test
   void cancelledRunOfAJob_isRecordedAsFailed_beforeTheLockIsReleased() {
     List<Throwable> failures = new ArrayList<>();
-    CallLease.RunEnd record =
+    CallLease.LastStep record =
         failure -> {
           failures.add(failure);
           return work;
         };
-    Runnable beginRun = () -> CallLease.current().beginJobRun(null, record);
+    Runnable beginRun = () -> CallLease.current().beforeClose(record);
 
     methods.waiting(beginRun, Mono.never()).subscribe().dispose();
 
@@ -289,11 +289,14 @@ class AsyncResultTest extends CallFixture {
         transactions -> {
           CallLease lease =
               assertDoesNotThrow(
-                  () -> lock.locker().open(operation.get(), List.of("lock:a"), null, transactions));
+                  () ->
+                      lock.jobs()
+                          .locker()
+                          .open(operation.get(), List.of("lock:a"), null, transactions));
           seen.add(held());
           return lease;
         };
-    lock.addJob(operation.get().method(), new Always(run));
+    lock.jobs().add(operation.get().method(), new Always(run));
 
     reactor.schedule(() -> methods.waiting(FAILING, Mono.never()).subscribe().dispose());
 
