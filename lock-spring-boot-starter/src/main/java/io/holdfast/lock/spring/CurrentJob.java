@@ -1,6 +1,6 @@
 package io.holdfast.lock.spring;
 
-import io.holdfast.lock.spring.internal.call.ScheduledTime;
+import io.holdfast.lock.spring.internal.job.ScheduledTime;
 import java.time.Instant;
 import java.util.Optional;
 

@@ -1,6 +1,7 @@
 package io.holdfast.lock.spring;
 
 import io.holdfast.lock.spring.internal.call.CallLease;
+import io.holdfast.lock.spring.internal.call.MissingLock;
 
 /**
  * The fencing token of the lock that is held while a method runs. A method can declare a parameter

@@ -1,9 +1,10 @@
 package io.holdfast.lock.spring;
 
 import io.holdfast.lock.spring.internal.call.CallLease;
-import io.holdfast.lock.spring.internal.call.ManagedTransactions;
+import io.holdfast.lock.spring.internal.call.MissingLock;
 import io.holdfast.lock.spring.internal.call.SharedLease;
 import io.holdfast.lock.spring.internal.call.Transactions;
+import io.holdfast.lock.spring.internal.transaction.ManagedTransactions;
 import java.util.List;
 
 /**

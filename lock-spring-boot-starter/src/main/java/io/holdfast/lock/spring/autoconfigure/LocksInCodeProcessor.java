@@ -1,11 +1,11 @@
 package io.holdfast.lock.spring.autoconfigure;
 
 import io.holdfast.lock.LockClient;
-import io.holdfast.lock.spring.internal.call.GuardedManagers;
-import io.holdfast.lock.spring.internal.call.LocksInCode;
+import io.holdfast.lock.spring.internal.advice.LocksInCode;
+import io.holdfast.lock.spring.internal.checks.Mistakes;
 import io.holdfast.lock.spring.internal.lifecycle.RestartableLockClient;
 import io.holdfast.lock.spring.internal.method.DeclaredTransaction;
-import io.holdfast.lock.spring.internal.mistakes.Mistakes;
+import io.holdfast.lock.spring.internal.transaction.GuardedManagers;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.boot.context.properties.bind.Binder;

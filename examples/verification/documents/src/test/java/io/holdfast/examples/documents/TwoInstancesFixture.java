@@ -51,7 +51,6 @@ import org.springframework.jdbc.datasource.embedded.EmbeddedDatabase;
 import org.springframework.jdbc.datasource.embedded.EmbeddedDatabaseBuilder;
 import org.springframework.jdbc.datasource.embedded.EmbeddedDatabaseType;
 import org.springframework.jdbc.support.JdbcTransactionManager;
-import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.annotation.EnableTransactionManagement;
 import org.springframework.transaction.support.TransactionTemplate;
 
@@ -185,7 +184,7 @@ public final class TwoInstancesFixture implements AutoCloseable {
     }
 
     @Bean
-    TransactionTemplate transactionTemplate(PlatformTransactionManager manager) {
+    TransactionTemplate transactionTemplate(JdbcTransactionManager manager) {
       return new TransactionTemplate(manager);
     }
 

@@ -224,7 +224,7 @@ class BatchIT {
     ItemWriter<Payment> secondIsBusy =
         chunk -> {
           if (fixture.commits() == 1) {
-            held.add(otherInstance.lock("account:42").acquire());
+            held.add(otherInstance.lock("account:42").acquireAsync().toCompletableFuture().join());
           }
           writer.write(chunk);
         };

@@ -22,7 +22,7 @@ public final class CallLease {
 
   /** The code that runs while the lease is held. */
   @FunctionalInterface
-  interface Body {
+  public interface Body {
     @Nullable Object run() throws Throwable;
   }
 
@@ -52,7 +52,7 @@ public final class CallLease {
    * @param acquired the one of them that the call has acquired itself, if any
    * @param outer the enclosing call
    */
-  CallLease(
+  public CallLease(
       LockOperation operation,
       List<String> names,
       List<SharedLease> leases,
@@ -79,12 +79,12 @@ public final class CallLease {
   }
 
   /** Returns false if the call only shares the locks of others. */
-  boolean hasAcquired() {
+  public boolean hasAcquired() {
     return acquired != null;
   }
 
   /** Returns the lease that the call has acquired itself; null if it only shares leases. */
-  @Nullable SharedLease acquired() {
+  public @Nullable SharedLease acquired() {
     return acquired;
   }
 
@@ -115,7 +115,7 @@ public final class CallLease {
   }
 
   /** Lets other calls use its leases. */
-  void stop() {
+  public void stop() {
     for (SharedLease shared : leases) {
       if (mustNotOverlap(shared)) {
         shared.running.remove(this, namesOf(shared));
@@ -138,7 +138,7 @@ public final class CallLease {
   }
 
   /** Notes that the caller no longer waits for the call, whose work ends with the future. */
-  void beginClosing(CompletableFuture<?> end) {
+  public void beginClosing(CompletableFuture<?> end) {
     for (SharedLease shared : leases) {
       if (mayHaveSiblings(shared)) {
         shared.running.onClosing(this, end);
@@ -147,7 +147,7 @@ public final class CallLease {
   }
 
   /** Returns the end of a closing call that would overlap with this call; null if there is none. */
-  @Nullable CompletableFuture<?> closingSibling() {
+  public @Nullable CompletableFuture<?> closingSibling() {
     for (SharedLease shared : leases) {
       CompletableFuture<?> end = shared.running.closingBeside(this);
       if (end != null) {
@@ -169,7 +169,7 @@ public final class CallLease {
   }
 
   /** Returns the arguments with the fencing token filled in, if the method takes it. */
-  @Nullable Object[] withToken(@Nullable Object[] arguments) {
+  public @Nullable Object[] withToken(@Nullable Object[] arguments) {
     if (operation.tokenParameter() < 0) {
       return arguments;
     }
@@ -186,7 +186,7 @@ public final class CallLease {
   }
 
   /** Runs the body on this thread, where calls within it find this lease. */
-  @Nullable Object run(Body body) throws Throwable {
+  public @Nullable Object run(Body body) throws Throwable {
     CallLease before = enter();
     try {
       return body.run();
@@ -213,7 +213,7 @@ public final class CallLease {
   }
 
   /** Registers an action that runs if one of its locks is lost. Returns a task that removes it. */
-  Runnable onLost(Consumer<LeaseLostException> action) {
+  public Runnable onLost(Consumer<LeaseLostException> action) {
     List<Runnable> removals = leases.stream().map(shared -> shared.onLost(action)).toList();
     return () -> removals.forEach(Runnable::run);
   }
@@ -236,7 +236,7 @@ public final class CallLease {
   }
 
   /** Notes that the subscriber has cancelled the body before its end. */
-  void cancelled() {
+  public void cancelled() {
     failure = new CancellationException();
   }
 
@@ -255,7 +255,7 @@ public final class CallLease {
   }
 
   /** Does the same as {@link #close()} without blocking. The stage never fails. */
-  CompletionStage<?> closeAsync() {
+  public CompletionStage<?> closeAsync() {
     stop();
     noteSuccess();
     LastStep step = lastStep;
@@ -281,7 +281,7 @@ public final class CallLease {
    * Notes that the body has failed, so that {@link #close()} lets the call be repeated. Returns the
    * failure, with the loss of a lease added as a suppressed exception.
    */
-  <T extends Throwable> T failed(T failure) {
+  public <T extends Throwable> T failed(T failure) {
     this.failure = failure;
     if (acquired != null) {
       acquired.markFailed();
@@ -294,7 +294,7 @@ public final class CallLease {
   }
 
   /** Returns the loss of one of its leases, or null if none is known. */
-  @Nullable LeaseLostException loss() {
+  public @Nullable LeaseLostException loss() {
     for (SharedLease shared : leases) {
       LeaseLostException loss = shared.loss();
       if (loss != null) {

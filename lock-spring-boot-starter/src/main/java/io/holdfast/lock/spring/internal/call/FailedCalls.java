@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * processes, which would start the same run later, but not a repetition of the call in this
  * process: it releases the lock first, and then acquires it as usual.
  */
-final class FailedCalls {
+public final class FailedCalls {
 
   private final Map<LockRequest, SharedLease> kept = new ConcurrentHashMap<>();
   private volatile boolean closed;
@@ -45,7 +45,7 @@ final class FailedCalls {
    * Returns the lock that an earlier call with the same request has left. The repetition releases
    * it before it acquires its own.
    */
-  @Nullable Lease take(LockRequest repetition) {
+  public @Nullable Lease take(LockRequest repetition) {
     if (repetition.operation().minHold().isZero()) {
       return null;
     }

@@ -1,7 +1,6 @@
 package io.holdfast.lock.spring.internal.job;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import io.holdfast.lock.spring.internal.call.ScheduledCalls;
 import io.holdfast.lock.spring.internal.method.LockAnnotations;
 import io.holdfast.lock.spring.internal.method.LockOperation;
 import io.holdfast.lock.spring.internal.method.LockOperationSource;

@@ -2,8 +2,6 @@ package io.holdfast.lock.spring.internal.job;
 
 import io.holdfast.lock.spring.DistributedJob;
 import io.holdfast.lock.spring.internal.call.CallLease;
-import io.holdfast.lock.spring.internal.call.JobCaller;
-import io.holdfast.lock.spring.internal.call.ScheduledCall;
 import java.util.Deque;
 import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.atomic.AtomicBoolean;

@@ -2,7 +2,6 @@ package io.holdfast.lock.spring.internal.job;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.holdfast.lock.spring.internal.call.CallLease;
-import io.holdfast.lock.spring.internal.call.ScheduledTime;
 import io.holdfast.lock.spring.internal.call.Transactions;
 import java.time.Instant;
 import java.util.ArrayList;

@@ -11,6 +11,9 @@
  * the timer. If the call is skipped, the timer schedules a follow-up call with its {@code
  * FollowUpScheduler}.
  *
+ * <p>The interceptor finds a job in {@code ScheduledCalls}, and {@code ScheduledTime} shows the
+ * time of a run to its thread.
+ *
  * <p>A {@code JobCondition} can keep an instance from making any run. {@code ConditionEvaluator}
  * evaluates it, and {@code UnlockedJobs} applies it while locks are off.
  *

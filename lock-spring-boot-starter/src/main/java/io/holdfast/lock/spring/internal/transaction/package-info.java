@@ -1,9 +1,18 @@
 /**
- * What the starter knows about the transaction of the current thread.
+ * Keeps locks and transactions in the right order: lock, begin, commit, unlock.
  *
- * <p>{@code TransactionRecord} follows its suspensions and its end, and keeps the state of the
- * packages above. {@code OpenConnections} finds its JDBC connections without opening any, and
- * {@code DriverConnection} reads their state.
+ * <ul>
+ *   <li>{@code TransactionPolicy} decides whether a call may lock inside a transaction, and {@code
+ *       KeptLeases} holds such a lock until the commit.
+ *   <li>{@code LockOrder} reports a lock that is requested inside a {@code WritingTransaction}, and
+ *       {@code ReleaseCheck} an older lock that is released there.
+ *   <li>{@code CommitGuard} refuses a commit after a known loss. {@code ThreadGuards} shows it the
+ *       locks that a thread has acquired in code.
+ * </ul>
+ *
+ * <p>{@code TransactionRecord} follows the suspensions and the end of a thread's transaction, and
+ * keeps the state of each feature. {@code OpenConnections} finds its JDBC connections without
+ * opening any, and {@code DriverConnection} reads their state.
  */
 @NullMarked
 package io.holdfast.lock.spring.internal.transaction;

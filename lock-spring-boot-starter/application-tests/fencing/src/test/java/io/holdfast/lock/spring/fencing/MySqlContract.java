@@ -8,6 +8,7 @@ import io.holdfast.lock.LeaseLostException;
 import io.holdfast.lock.fencing.DatabaseProcess;
 import io.holdfast.lock.fencing.FencingGuard;
 import io.holdfast.lock.spring.autoconfigure.LockProperties.SchemaInitialization;
+import io.holdfast.lock.spring.internal.fencing.TokenTables;
 import java.sql.SQLWarning;
 import java.time.Duration;
 import java.util.ArrayList;

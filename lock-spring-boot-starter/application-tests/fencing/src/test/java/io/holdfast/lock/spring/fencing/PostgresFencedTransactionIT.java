@@ -8,6 +8,7 @@ import com.zaxxer.hikari.HikariDataSource;
 import io.holdfast.lock.fencing.FencingGuard;
 import io.holdfast.lock.fencing.PostgresCluster;
 import io.holdfast.lock.spring.FencingToken;
+import io.holdfast.lock.spring.internal.fencing.Claims;
 import java.io.IOException;
 import java.io.StringReader;
 import java.io.UncheckedIOException;

@@ -4,7 +4,7 @@ import static io.holdfast.lock.spring.mistakes.BankApplication.under;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
-import io.holdfast.lock.spring.internal.mistakes.Finding;
+import io.holdfast.lock.spring.internal.checks.Finding;
 import io.holdfast.lock.spring.mistakes.BankApplication.Access;
 import java.util.List;
 import java.util.concurrent.locks.Lock;

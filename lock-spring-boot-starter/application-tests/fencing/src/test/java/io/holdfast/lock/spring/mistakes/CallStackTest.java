@@ -2,7 +2,7 @@ package io.holdfast.lock.spring.mistakes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.holdfast.lock.spring.internal.mistakes.Finding;
+import io.holdfast.lock.spring.internal.checks.Finding;
 import io.holdfast.lock.spring.mistakes.BankApplication.Access;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

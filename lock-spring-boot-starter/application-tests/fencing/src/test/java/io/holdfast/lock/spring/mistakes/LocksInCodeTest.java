@@ -12,7 +12,7 @@ import io.holdfast.lock.LeaseLostException;
 import io.holdfast.lock.LockClient;
 import io.holdfast.lock.redis.RedisLocks;
 import io.holdfast.lock.spring.integration.HoldfastLockRegistry;
-import io.holdfast.lock.spring.internal.mistakes.Finding;
+import io.holdfast.lock.spring.internal.checks.Finding;
 import io.holdfast.lock.spring.mistakes.BankApplication.Access;
 import io.holdfast.server.embedded.InMemoryRedis;
 import java.lang.ref.WeakReference;

@@ -11,7 +11,7 @@ import static org.assertj.core.api.Assertions.fail;
 import static org.awaitility.Awaitility.await;
 
 import io.holdfast.lock.LeaseLostException;
-import io.holdfast.lock.spring.internal.mistakes.Finding;
+import io.holdfast.lock.spring.internal.checks.Finding;
 import io.holdfast.lock.spring.mistakes.BankApplication.Access;
 import java.time.Duration;
 import java.util.ArrayList;

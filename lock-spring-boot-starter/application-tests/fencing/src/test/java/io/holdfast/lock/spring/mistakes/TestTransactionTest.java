@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 import io.holdfast.lock.LockClient;
-import io.holdfast.lock.spring.internal.mistakes.Finding;
-import io.holdfast.lock.spring.internal.mistakes.Mistakes;
+import io.holdfast.lock.spring.internal.checks.Finding;
+import io.holdfast.lock.spring.internal.checks.Mistakes;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import javax.sql.DataSource;

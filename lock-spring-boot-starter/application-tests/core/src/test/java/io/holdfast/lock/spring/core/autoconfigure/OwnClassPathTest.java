@@ -179,7 +179,7 @@ class OwnClassPathTest extends LockFixture {
     LIBRARIES.compile(dir, dir);
     try (OwnClassPath application = LIBRARIES.child(dir)) {
       assertThat(application.call("shop.Shop", "run", (Object) onRedis())).isEqualTo("mono");
-      assertThat(LIBRARIES.loaded("io.holdfast.lock.spring.internal.call"))
+      assertThat(LIBRARIES.loaded("io.holdfast.lock.spring.internal.reactive"))
           .anyMatch(name -> name.endsWith(".ReactiveCall"))
           .noneMatch(name -> name.endsWith(".ReactiveTransactions"));
     }

@@ -12,7 +12,7 @@ import io.holdfast.lock.LockUnavailableException;
 import io.holdfast.lock.spring.DistributedJob;
 import io.holdfast.lock.spring.core.LockFixture;
 import io.holdfast.lock.spring.coroutines.SuspendingJob;
-import io.holdfast.lock.spring.internal.call.FencedCalls;
+import io.holdfast.lock.spring.internal.fencing.FencedCalls;
 import io.holdfast.lock.spring.internal.job.JobReport;
 import io.holdfast.lock.spring.internal.job.JobReport.Result;
 import io.holdfast.lock.spring.internal.job.JobReport.Skip;

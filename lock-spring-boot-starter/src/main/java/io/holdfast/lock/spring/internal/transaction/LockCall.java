@@ -1,0 +1,68 @@
+package io.holdfast.lock.spring.internal.transaction;
+
+import io.holdfast.lock.spring.internal.checks.CallSite;
+import io.holdfast.lock.spring.internal.checks.Finding;
+import java.util.List;
+import java.util.Objects;
+import java.util.StringJoiner;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Where the application acquires or releases a lock in code, within a transaction.
+ *
+ * @param site the line that calls the lock client
+ * @param callers the lines between the owner and that line, innermost first. They tell the users of
+ *     one helper apart
+ * @param owner the method that has begun the transaction
+ */
+record LockCall(CallSite site, List<CallSite> callers, String owner) {
+
+  /** Returns the call that this thread is making; null if it is not the application's. */
+  static @Nullable LockCall in(WritingTransaction transaction) {
+    CallSite site = CallStack.lockCaller();
+    if (site == null) {
+      return null;
+    }
+    String owner = Objects.requireNonNullElse(transaction.owner(), site.place());
+    return new LockCall(
+        site, owner.equals(site.place()) ? List.of() : CallStack.helperCallers(owner), owner);
+  }
+
+  private boolean isOfOwner() {
+    return owner.equals(site.place());
+  }
+
+  /** Returns the words for the transaction in a sentence whose subject is the site. */
+  String transaction() {
+    return isOfOwner() ? "its transaction" : "the transaction of " + owner;
+  }
+
+  Finding finding(String kind, List<String> lockNames, String problem, String advice) {
+    String place = isOfOwner() ? owner : site.place() + "@" + owner;
+    String calledFrom =
+        callers.isEmpty()
+            ? ""
+            : callers.stream()
+                .map(CallSite::toString)
+                .collect(Collectors.joining(", which is called from ", ". It is called from ", ""));
+    return new Finding(
+        kind,
+        place,
+        site.line(),
+        problem + calledFrom,
+        advice,
+        callers.isEmpty() ? place : path(),
+        lockNames,
+        /* isRefusable= */ true);
+  }
+
+  private String path() {
+    StringJoiner path = new StringJoiner("@").add(site.place());
+    callers.forEach(caller -> path.add(caller.place() + ":" + caller.line()));
+    if (!callers.get(callers.size() - 1).place().equals(owner)) {
+      path.add(owner);
+    }
+    return path.toString();
+  }
+}

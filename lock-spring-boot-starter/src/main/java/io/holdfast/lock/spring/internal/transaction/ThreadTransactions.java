@@ -1,0 +1,63 @@
+package io.holdfast.lock.spring.internal.transaction;
+
+import io.holdfast.lock.spring.internal.call.SharedLease;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+
+/** The transactions that Spring binds to threads. */
+final class ThreadTransactions implements ManagedTransactions {
+
+  @Override
+  public boolean isActive() {
+    return TransactionRecord.isActive();
+  }
+
+  @Override
+  public @Nullable String name() {
+    return TransactionSynchronizationManager.getCurrentTransactionName();
+  }
+
+  @Override
+  public @Nullable WritingTransaction writing(boolean isWriterJoining) {
+    return WritingTransaction.ofThread(isWriterJoining);
+  }
+
+  @Override
+  public boolean isOfTest() {
+    return TestTransactions.isCurrent();
+  }
+
+  @Override
+  public void keep(SharedLease lease) {
+    KeptLeases.keep(lease);
+  }
+
+  @Override
+  public List<SharedLease> kept() {
+    return collect(KeptLeases::copyTo);
+  }
+
+  @Override
+  public List<SharedLease> kept(List<String> names) {
+    return collect((kept, found) -> kept.copyTo(found, names));
+  }
+
+  @Override
+  public boolean keepsAny() {
+    return !KeptLeases.ofThread().isEmpty();
+  }
+
+  private static List<SharedLease> collect(BiConsumer<KeptLeases, Set<SharedLease>> copy) {
+    List<KeptLeases> transactions = KeptLeases.ofThread();
+    if (transactions.isEmpty()) {
+      return List.of();
+    }
+    Set<SharedLease> found = new LinkedHashSet<>();
+    transactions.forEach(kept -> copy.accept(kept, found));
+    return List.copyOf(found);
+  }
+}
