@@ -164,9 +164,10 @@ class AsyncResultTest extends CallFixture {
   @ParameterizedTest
   @EnumSource
   void nestedCall_whileAnotherOneStillUsesItsLease_isRefused(Result result) {
+    Runnable first = () -> assertThat(start(result, "a")).isNotDone();
     Runnable second = () -> methods.blocking(keys("a"), NOTHING);
 
-    assertThatThrownBy(() -> methods.blocking(keys("a"), all(() -> start(result, "a"), second)))
+    assertThatThrownBy(() -> methods.blocking(keys("a"), all(first, second)))
         .hasMessageContaining("=overlapping-calls:");
 
     work.complete("done");
