@@ -166,8 +166,10 @@ class DatabaseChoiceTest {
   @Tag("ci")
   void holderThatIsAlone_usesTheSameDatabasesAsWithoutFencing(
       Routing routing, Cache cache, CapturedOutput output) {
+    String twin = "unfenced-writer:" + Shop.class.getName() + ".plain";
     Bank.application()
-        .withPropertyValues("holdfast.lock.accepted-mistakes=shop")
+        .withPropertyValues(
+            "holdfast.lock.accepted-mistakes=shop," + twin + "," + twin + "InTransaction")
         .withBean(Shop.class)
         .withInitializer(context -> register((GenericApplicationContext) context, routing, cache))
         .run(
