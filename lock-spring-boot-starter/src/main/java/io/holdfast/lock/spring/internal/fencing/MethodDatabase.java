@@ -121,8 +121,7 @@ record MethodDatabase(@Nullable DataSource source, Participation participation) 
       return null;
     }
     // A late claim would bar the method's inner transactions, and a second connection that the
-    // method
-    // does not need itself could drain the pool.
+    // method does not need itself could drain the pool.
     return participation == Participation.SUSPENDS
         ? tryClaimOnNewConnection(database, caller)
         : "its caller's transaction began before the lock. Acquire the lock first";

@@ -17,7 +17,7 @@
  *       FencingVerification} has made sure of that before the method ran.
  *   <li>{@code FencedConnection} intercepts the statement, and finds the {@code Caller}: the fenced
  *       calls of the thread, with their leases.
- *   <li>{@code Sql} determines what the statement may do.
+ *   <li>{@code Sql} reads the statement, and {@code SqlKind} has the keywords that make it a write.
  *   <li>{@code FencedSession} decides when to claim and to compare. Begin with the state table of
  *       that class.
  *   <li>{@code Claims} claims with the guard, for a replica also on the primary. {@code LateClaims}

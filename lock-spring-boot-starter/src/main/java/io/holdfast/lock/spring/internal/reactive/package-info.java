@@ -1,5 +1,8 @@
 /**
- * Locks the methods that return a publisher or are coroutines. Loaded only with Reactor.
+ * Locks the methods that return a publisher or are coroutines. Loaded only with Reactor. {@code
+ * ExecutionModel} and {@code DeferredWork} of the package {@code method} decide which methods those
+ * are. Spring turns a coroutine into a publisher, and {@code ReactiveCoroutines} adds what that
+ * publisher lacks.
  *
  * <p>Begin with {@code ReactiveCall}. Before it acquires its lock, it can wait for the other
  * acquisitions of its transaction ({@code ReactiveQueue}), and for a release that is near ({@code

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * is permitted by the application             TRANSACTION
  * is in a transaction that cannot write       TRANSACTION
  * is directly in the transaction of a test    TEST
- * is any other call                           refused by {@link LockOrder}
+ * is any other call                           TRANSACTION, unless {@link LockOrder} refuses it
  * </pre>
  */
 final class TransactionPolicy {

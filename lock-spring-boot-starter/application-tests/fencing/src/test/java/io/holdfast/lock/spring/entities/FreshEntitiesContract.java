@@ -34,7 +34,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.springframework.dao.OptimisticLockingFailureException;
 
-/** What becomes of each kind of data that a request has loaded before its lock. */
+/** What happens to each kind of data that a request has loaded before its lock. */
 abstract class FreshEntitiesContract extends DepositContract {
 
   @Test
