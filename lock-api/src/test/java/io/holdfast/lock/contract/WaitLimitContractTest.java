@@ -110,7 +110,7 @@ public abstract class WaitLimitContractTest {
   }
 
   private int places() {
-    return LockFactory.waitLimitOf(limited.admin()).taken();
+    return LockFactory.of(limited).orElseThrow().waitLimit().taken();
   }
 
   private int waitersFor(String lockName) {

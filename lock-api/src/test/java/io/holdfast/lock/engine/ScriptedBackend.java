@@ -119,8 +119,12 @@ public final class ScriptedBackend implements LockBackend {
   }
 
   @Override
-  public boolean watch(LeaseListener listener) {
+  public void watch(LeaseListener listener) {
     leases = listener;
+  }
+
+  @Override
+  public boolean reportsChanges() {
     return true;
   }
 

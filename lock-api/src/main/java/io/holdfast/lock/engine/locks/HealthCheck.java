@@ -1,6 +1,6 @@
 package io.holdfast.lock.engine.locks;
 
-import io.holdfast.lock.LockAdmin;
+import io.holdfast.lock.LockClient;
 import io.holdfast.lock.engine.runtime.Engine;
 import java.util.Optional;
 
@@ -13,11 +13,9 @@ public final class HealthCheck {
     this.engine = engine;
   }
 
-  /** Returns the check of the admin's client; empty for another implementation. */
-  public static Optional<HealthCheck> of(LockAdmin admin) {
-    return admin instanceof DefaultLockAdmin own
-        ? Optional.of(new HealthCheck(own.locks.engine))
-        : Optional.empty();
+  /** Returns the check of a client, also of a wrapped one; empty for another implementation. */
+  public static Optional<HealthCheck> of(LockClient client) {
+    return LockFactory.of(client).map(locks -> new HealthCheck(locks.engine));
   }
 
   /**

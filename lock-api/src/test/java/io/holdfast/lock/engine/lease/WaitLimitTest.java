@@ -60,7 +60,7 @@ class WaitLimitTest {
 
   private LockClient limited(LockBackend own, int maxWaiters) {
     LockClient limited = DefaultLockClient.create(own, DEFAULTS, runtime);
-    LockFactory.waitLimitOf(limited.admin()).setMax(maxWaiters);
+    LockFactory.of(limited).orElseThrow().waitLimit().setMax(maxWaiters);
     return limited;
   }
 
@@ -74,7 +74,7 @@ class WaitLimitTest {
   }
 
   private static int placesOf(LockClient limited) {
-    return LockFactory.waitLimitOf(limited.admin()).taken();
+    return LockFactory.of(limited).orElseThrow().waitLimit().taken();
   }
 
   private static CompletableFuture<Lease> call(DistributedLock lock) {
@@ -608,7 +608,10 @@ class WaitLimitTest {
   class Exemptions {
 
     private boolean needsAPlace(Thread caller) {
-      return LockFactory.waitLimitOf(client.admin()).newPlace(DEFAULTS.waitTime(), caller, false)
+      return LockFactory.of(client)
+              .orElseThrow()
+              .waitLimit()
+              .newPlace(DEFAULTS.waitTime(), caller, false)
           != null;
     }
 

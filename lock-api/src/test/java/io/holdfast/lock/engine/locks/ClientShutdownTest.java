@@ -14,6 +14,7 @@ import io.holdfast.lock.LockUnavailableException;
 import io.holdfast.lock.engine.DefaultLockClient;
 import io.holdfast.lock.engine.EngineFixture;
 import io.holdfast.lock.engine.lease.NamedLocks;
+import io.holdfast.lock.engine.runtime.EngineSettings;
 import io.holdfast.lock.spi.LockEvents;
 import io.holdfast.lock.testkit.LeaderWork;
 import io.holdfast.lock.testkit.MemoryBackend;
@@ -103,7 +104,7 @@ class ClientShutdownTest extends StopFixture {
   @Test
   void caller_thatIsAdmittedJustBeforeTheShutdown_doesNotWait() {
     Lease held = acquireWithoutThread();
-    NamedLocks locks = ((DefaultLockAdmin) client.admin()).locks;
+    NamedLocks locks = LockFactory.of(client).orElseThrow().named;
     locks.mayAcquire = threadId -> !beginShutdown().isDone();
 
     assertThatThrownBy(() -> client.lock(name).tryAcquire(PATIENCE))
@@ -212,7 +213,8 @@ class ClientShutdownTest extends StopFixture {
     VirtualRuntime runtime = new VirtualRuntime();
     MemoryBackend backend = new MemoryBackend(new MemoryBackend.Store(runtime));
     LockClient graceful =
-        new DefaultLockClient(backend, LockOptions.defaults(), runtime, LockEvents.NONE) {
+        new DefaultLockClient(
+            backend, runtime, EngineSettings.of(LockOptions.defaults(), LockEvents.NONE)) {
           @Override
           public void close() {
             shutdown(Duration.ZERO);

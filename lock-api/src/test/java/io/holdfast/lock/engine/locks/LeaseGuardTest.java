@@ -55,7 +55,7 @@ class LeaseGuardTest implements CallerListener {
 
   @BeforeEach
   void listen() {
-    LockFactory.setCallerListener(client, this);
+    LockFactory.of(client).orElseThrow().setCallerListener(this);
   }
 
   @AfterEach

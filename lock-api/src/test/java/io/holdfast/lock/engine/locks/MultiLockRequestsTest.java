@@ -166,7 +166,7 @@ class MultiLockRequestsTest {
 
     assertThat(failureOf(call)).isInstanceOf(LockUnavailableException.class);
     assertThat(fixture.store.isAnythingHeld()).isFalse();
-    assertThat(LockFactory.waitLimitOf(fixture.client.admin()).taken()).isZero();
+    assertThat(LockFactory.of(fixture.client).orElseThrow().waitLimit().taken()).isZero();
   }
 
   @Test

@@ -148,7 +148,7 @@ class LostRepliesTest extends VirtualServerFixture {
   @Test
   void acquire_afterTheHealthCheckOfAMove_runsOneScript() {
     endOutageAfterAFailedCall();
-    var backend = LockFactory.engineOf(deaf.admin()).orElseThrow().backend;
+    var backend = LockFactory.of(deaf).orElseThrow().engine().backend;
     await(backend.checkHealthOfShard(new LeaseKey(NAME, "token", LEASE_TIME, Duration.ZERO)));
     resetCounts();
 

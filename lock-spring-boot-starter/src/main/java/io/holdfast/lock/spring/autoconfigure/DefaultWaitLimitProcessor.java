@@ -37,7 +37,11 @@ final class DefaultWaitLimitProcessor implements BeanPostProcessor {
       int places = Math.max(1, serverThreads() * 3 / 4);
       RestartableLockClient.configure(
           client,
-          each -> LockFactory.waitLimitOf(each.admin()).setDefault(places, Requests::isCurrent));
+          each ->
+              LockFactory.of(each)
+                  .orElseThrow()
+                  .waitLimit()
+                  .setDefault(places, Requests::isCurrent));
     }
     return bean;
   }

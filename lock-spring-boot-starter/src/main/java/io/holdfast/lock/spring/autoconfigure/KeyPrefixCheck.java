@@ -2,7 +2,6 @@ package io.holdfast.lock.spring.autoconfigure;
 
 import io.holdfast.lock.LockClient;
 import io.holdfast.lock.engine.DefaultLockClient;
-import io.holdfast.lock.engine.locks.LockFactory;
 import io.holdfast.lock.redis.RedisIdentity;
 import io.holdfast.lock.spring.internal.settings.TestLocks;
 import java.util.List;
@@ -71,6 +70,6 @@ final class KeyPrefixCheck implements SmartInitializingSingleton {
   /** The starter's client is a proxy, and a lazy bean may not exist yet. */
   private boolean hasNoKeyPrefix(String bean) {
     return beans.getSingleton(bean) instanceof DefaultLockClient own
-        && LockFactory.isKeyPrefixImplicit(own.admin());
+        && own.settings().isKeyPrefixImplicit();
   }
 }

@@ -62,7 +62,7 @@ final class Worker {
     this.machine = machine;
     this.links = links;
     this.locks = locks;
-    this.waitLimit = LockFactory.waitLimitOf(locks.admin());
+    this.waitLimit = LockFactory.of(locks).orElseThrow().waitLimit();
     waitLimit.setMax(world.schedule().maxWaiters());
     this.world = world;
     this.random = random;
