@@ -31,7 +31,9 @@ final class NoInternalTypes extends ArchCondition<JavaClass> {
       Set.of(
           "io.holdfast.lock.metrics.Instrumentation.events",
           "io.holdfast.lock.redis.RedisLocks$Builder.build",
-          "io.holdfast.lock.redlock.RedLocks$Builder.build");
+          "io.holdfast.lock.redis.RedisLocks$Builder.start",
+          "io.holdfast.lock.redlock.RedLocks$Builder.build",
+          "io.holdfast.lock.redlock.RedLocks$Builder.start");
 
   NoInternalTypes() {
     super("name no internal type in a public signature");

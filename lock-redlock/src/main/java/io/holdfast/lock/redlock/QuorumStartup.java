@@ -39,6 +39,7 @@ final class QuorumStartup {
   private final QuorumBackend backend;
   private final QuorumContext context;
   private final Quorum quorum;
+  private final CompletableFuture<Void> cancelled = new CompletableFuture<>();
 
   QuorumStartup(QuorumBackend backend) {
     this.backend = backend;
@@ -80,6 +81,11 @@ final class QuorumStartup {
       LOG.warn("Connected, but only {}", status);
     }
     warmUp();
+  }
+
+  /** Ends the wait with an exception, because the timers of a closed client no longer fire. */
+  void cancel() {
+    cancelled.complete(null);
   }
 
   private Outcome awaitQuorum(Duration timeout) {
@@ -140,6 +146,7 @@ final class QuorumStartup {
   /** Waits until that many of the stages have ended. Returns false after the timeout. */
   private boolean await(List<? extends CompletionStage<?>> stages, int count, Duration timeout) {
     CompletableFuture<Boolean> isReached = new CompletableFuture<>();
+    var unused = cancelled.thenRun(() -> isReached.cancel(false));
     AtomicInteger missing = new AtomicInteger(count);
     for (CompletionStage<?> stage : stages) {
       stage.handle((result, failure) -> missing.decrementAndGet() == 0 && isReached.complete(true));

@@ -18,7 +18,10 @@ public final class Leaders {
   /** Each one removes itself when its thread ends. */
   final Set<Leadership> all = ConcurrentHashMap.newKeySet();
 
-  /** See {@link Leadership#start}. */
+  /**
+   * The elections in which a candidate is waiting or working. Candidates take turns, so that none
+   * starts while another still works after a loss.
+   */
   final Set<String> activeElections = ConcurrentHashMap.newKeySet();
 
   /** Also those of campaigns. Each one removes itself when it is closed. */

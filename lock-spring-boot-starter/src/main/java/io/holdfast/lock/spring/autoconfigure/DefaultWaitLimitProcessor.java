@@ -1,8 +1,6 @@
 package io.holdfast.lock.spring.autoconfigure;
 
-import io.holdfast.lock.LockClient;
-import io.holdfast.lock.engine.locks.LockFactory;
-import io.holdfast.lock.spring.internal.lifecycle.RestartableLockClient;
+import io.holdfast.lock.engine.DefaultLockClient;
 import java.util.Objects;
 import java.util.stream.Stream;
 import org.springframework.beans.factory.config.BeanPostProcessor;
@@ -33,15 +31,9 @@ final class DefaultWaitLimitProcessor implements BeanPostProcessor {
 
   @Override
   public Object postProcessBeforeInitialization(Object bean, String name) {
-    if (bean instanceof LockClient client && hasServletContainer()) {
+    if (bean instanceof DefaultLockClient client && hasServletContainer()) {
       int places = Math.max(1, serverThreads() * 3 / 4);
-      RestartableLockClient.configure(
-          client,
-          each ->
-              LockFactory.of(each)
-                  .orElseThrow()
-                  .waitLimit()
-                  .setDefault(places, Requests::isCurrent));
+      client.locks().waitLimit().setDefault(places, Requests::isCurrent);
     }
     return bean;
   }

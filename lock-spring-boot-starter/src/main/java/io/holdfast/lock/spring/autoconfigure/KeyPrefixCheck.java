@@ -67,7 +67,7 @@ final class KeyPrefixCheck implements SmartInitializingSingleton {
     }
   }
 
-  /** The starter's client is a proxy, and a lazy bean may not exist yet. */
+  /** The starter names a prefix for its client, and a lazy bean may not exist yet. */
   private boolean hasNoKeyPrefix(String bean) {
     return beans.getSingleton(bean) instanceof DefaultLockClient own
         && own.settings().isKeyPrefixImplicit();

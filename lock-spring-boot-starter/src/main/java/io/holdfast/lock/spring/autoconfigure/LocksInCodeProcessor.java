@@ -1,9 +1,8 @@
 package io.holdfast.lock.spring.autoconfigure;
 
-import io.holdfast.lock.LockClient;
+import io.holdfast.lock.engine.DefaultLockClient;
 import io.holdfast.lock.spring.internal.advice.LocksInCode;
 import io.holdfast.lock.spring.internal.checks.Mistakes;
-import io.holdfast.lock.spring.internal.lifecycle.RestartableLockClient;
 import io.holdfast.lock.spring.internal.method.DeclaredTransaction;
 import io.holdfast.lock.spring.internal.transaction.GuardedManagers;
 import org.jspecify.annotations.Nullable;
@@ -31,8 +30,9 @@ final class LocksInCodeProcessor implements BeanPostProcessor {
 
   @Override
   public Object postProcessBeforeInitialization(Object bean, String name) {
-    if (bean instanceof LockClient client) {
-      RestartableLockClient.setListener(client, listener);
+    // Another implementation may be a mock, or create its target on demand.
+    if (bean instanceof DefaultLockClient client) {
+      client.locks().setCallerListener(listener);
     }
     GuardedManagers.add(bean);
     return bean;

@@ -6,7 +6,8 @@
  * annotations.
  *
  * <p>{@code LockClientFactory} turns the properties into a client. The address comes from the
- * package {@code internal.connection}, and {@code internal.lifecycle} starts and stops the client.
+ * package {@code internal.connection}, and {@code ConnectionWait} makes the start wait for the
+ * connection. The package {@code internal.lifecycle} has the shutdown.
  *
  * <p>Three checks name the settings that lack their effect: {@code SwitchCheck}, {@code
  * PropertyCheck} for misspelt ones, and {@code UnusedPropertyCheck}.

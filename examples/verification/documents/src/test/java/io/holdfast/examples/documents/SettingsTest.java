@@ -157,7 +157,7 @@ class SettingsTest {
             .flatMap(builder -> Arrays.stream(builder.getDeclaredMethods()))
             .filter(method -> Modifier.isPublic(method.getModifiers()) && !method.isSynthetic())
             .map(Method::getName)
-            .filter(name -> !name.equals("build"))
+            .filter(name -> !List.of("build", "start").contains(name)) // These are not API.
             .distinct()
             .toList();
     List<String> documented =

@@ -17,7 +17,7 @@
  *   <li>{@code HazardRules} checks settings that endanger locks: {@code DeploymentProbe} reads
  *       them, and {@code DeploymentCheck} judges them.
  *   <li>If that fails and the client must not fail fast, {@code ConnectingBackend} repeats it in
- *       the background.
+ *       the background. The starter's client takes all steps there, beside the application's start.
  * </ol>
  *
  * <p>{@code IndependentServers} opens the connections of a quorum instead. Once a client is

@@ -1,11 +1,13 @@
 package io.holdfast.lock.spring.internal.connection;
 
 import io.holdfast.lock.spring.autoconfigure.LockSetupException;
+import io.lettuce.core.SslOptions;
 import io.lettuce.core.resource.ClientResources;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -15,6 +17,7 @@ import org.springframework.aop.scope.ScopedObject;
 import org.springframework.aop.scope.ScopedProxyUtils;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.BeanFactoryAware;
+import org.springframework.beans.factory.DisposableBean;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.beans.factory.config.BeanPostProcessor;
@@ -31,7 +34,7 @@ import org.springframework.data.redis.connection.lettuce.LettuceConnectionFactor
  * wraps, for example for tracing.
  */
 public final class ApplicationRedis
-    implements BeanPostProcessor, BeanFactoryAware, PriorityOrdered {
+    implements BeanPostProcessor, BeanFactoryAware, PriorityOrdered, DisposableBean {
 
   public static final String BEAN_NAME = "holdfastApplicationRedis";
 
@@ -43,6 +46,7 @@ public final class ApplicationRedis
 
   private final Map<String, LettuceConnectionFactory> originals = new ConcurrentHashMap<>();
   private @Nullable ConfigurableListableBeanFactory beans;
+  private volatile @Nullable ApplicationRedisConnector connector;
 
   @Override
   public void setBeanFactory(BeanFactory factory) {
@@ -89,6 +93,29 @@ public final class ApplicationRedis
       return found.get(0);
     }
     throw found.isEmpty() ? withoutLettuce(all) : ambiguous();
+  }
+
+  /**
+   * Returns the connector for the starter's client. It is closed with this bean, and therefore
+   * after that client.
+   *
+   * @param tls adapts the TLS options of the factory for locks
+   */
+  public ApplicationRedisConnector connectorFor(
+      LettuceConnectionFactory factory, UnaryOperator<SslOptions> tls) {
+    destroy(); // A lazy bean is created again after a failure.
+    ApplicationRedisConnector created = new ApplicationRedisConnector(factory, tls);
+    connector = created;
+    return created;
+  }
+
+  @Override
+  public void destroy() {
+    ApplicationRedisConnector last = connector;
+    connector = null;
+    if (last != null) {
+      last.close();
+    }
   }
 
   /**

@@ -6,7 +6,6 @@ import io.holdfast.lock.LockClient;
 import io.holdfast.lock.engine.locks.JobRecords;
 import io.holdfast.lock.spi.JobUpdate;
 import io.holdfast.lock.spring.autoconfigure.LockAutoConfiguration;
-import io.holdfast.lock.spring.internal.lifecycle.RestartableLockClient;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.SQLException;
@@ -101,7 +100,7 @@ abstract class InstancesFixture {
         .run(
             context ->
                 serverMillis[0] =
-                    JobRecords.of(RestartableLockClient.unwrap(context.getBean(LockClient.class)))
+                    JobRecords.of(context.getBean(LockClient.class))
                         .orElseThrow()
                         .send("daily", update, (first, second, now) -> second)
                         .toCompletableFuture()

@@ -1,6 +1,5 @@
 package io.holdfast.lock.spring.core.connection;
 
-import static java.lang.Thread.State.RUNNABLE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -19,6 +18,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -156,13 +156,16 @@ class MovingTest extends LockFixture {
     toNewServer(OLD_PREFIX, oldUri())
         .run(
             context -> {
-              CompletableFuture<Thread> elected = new CompletableFuture<>();
+              CompletableFuture<Lease> elected = new CompletableFuture<>();
               context
                   .getBean(LockClient.class)
                   .election("feed")
-                  .campaign(term -> elected.complete(Thread.currentThread()));
-              // The shutdown leaves a term to expire if its callback is still running.
-              await().until(() -> elected.isDone() && elected.join().getState() != RUNNABLE);
+                  .lead(
+                      term -> {
+                        elected.complete(term);
+                        new CountDownLatch(1).await();
+                      });
+              await().until(elected::isDone);
               assertThat(rival().election("feed").leader()).isPresent();
             });
 
@@ -431,7 +434,7 @@ class MovingTest extends LockFixture {
             () -> {
               await()
                   .atMost(Duration.ofMinutes(1))
-                  .until(() -> output.toString().contains("retrying: The previous side"));
+                  .until(() -> output.toString().contains("no connection to " + stopped.uri()));
               return InMemoryRedis.builder().port(stopped.port()).start();
             });
 

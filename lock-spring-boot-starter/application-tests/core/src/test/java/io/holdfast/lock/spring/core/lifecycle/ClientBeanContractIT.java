@@ -7,6 +7,7 @@ import io.holdfast.lock.LockType;
 import io.holdfast.lock.contract.Deployment;
 import io.holdfast.lock.contract.KindsContractTest;
 import io.holdfast.lock.contract.RetentionContract;
+import io.holdfast.lock.engine.DefaultLockClient;
 import io.holdfast.lock.redis.internal.script.RedisKeys;
 import io.holdfast.lock.spring.autoconfigure.LockAutoConfiguration;
 import io.holdfast.server.embedded.InMemoryRedis;
@@ -15,13 +16,10 @@ import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.test.util.TestPropertyValues;
-import org.springframework.context.SmartLifecycle;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
 import redis.clients.jedis.Jedis;
 
-/**
- * The lock contract on the starter's bean, which is a proxy with locks and elections of its own.
- */
+/** The lock contract on the starter's bean, which has connected in the background. */
 @DisplayName("[embedded] the starter's bean")
 @Tag("ci")
 class ClientBeanContractIT extends KindsContractTest {
@@ -60,7 +58,7 @@ class ClientBeanContractIT extends KindsContractTest {
   }
 
   @Test
-  void bean_isTheProxyThatFollowsTheLifecycle() {
-    assertThat(newClient()).isInstanceOf(SmartLifecycle.class);
+  void bean_isTheClientOfTheBuilder() {
+    assertThat(newClient()).isExactlyInstanceOf(DefaultLockClient.class);
   }
 }

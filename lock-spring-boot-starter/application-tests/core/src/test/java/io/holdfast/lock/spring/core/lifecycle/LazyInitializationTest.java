@@ -9,6 +9,8 @@ import io.holdfast.lock.spring.DistributedLock;
 import io.holdfast.lock.spring.core.Bare;
 import io.holdfast.lock.spring.core.LockFixture;
 import io.holdfast.server.testing.FreePort;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.LazyInitializationBeanFactoryPostProcessor;
@@ -54,14 +56,47 @@ class LazyInitializationTest extends LockFixture {
   }
 
   @Test
-  void stop_endsLeases() {
+  void stop_keepsLeases() {
     lazy()
         .run(
             context -> {
-              Lease lease = context.getBean(LockClient.class).lock("lazy:stopped").acquire();
-              context.getSourceApplicationContext().stop();
-              assertThat(lease.state()).isEqualTo(LeaseState.LOST);
+              try (Lease lease = context.getBean(LockClient.class).lock("lazy:stopped").acquire()) {
+                context.getSourceApplicationContext().stop();
+                assertThat(lease.isHeld()).isTrue();
+              }
             });
+  }
+
+  /** With DevTools, for example, the context's loader is a child of the loader of Holdfast. */
+  @Test
+  void client_createdByAnyThread_hasTheClassLoaderOfItsContext() {
+    ClassLoader ofContext = new ClassLoader(getClass().getClassLoader()) {};
+    lazy()
+        .withClassLoader(ofContext)
+        .run(
+            context -> {
+              CompletableFuture<ClassLoader> ofCallback = new CompletableFuture<>();
+              Thread.currentThread().setContextClassLoader(getClass().getClassLoader());
+
+              context
+                  .getBean(LockClient.class)
+                  .election("lazy:loader")
+                  .observe(
+                      leader ->
+                          ofCallback.complete(Thread.currentThread().getContextClassLoader()));
+
+              assertThat(ofCallback).succeedsWithin(Duration.ofMinutes(1)).isSameAs(ofContext);
+            });
+  }
+
+  @Test
+  void lockedMethod_createsNoClientAtTheStart() {
+    lazy()
+        .withBean(LifecycleTest.Worker.class)
+        .run(
+            context ->
+                assertThat(context.getBeanFactory().containsSingleton("holdfastLockClient"))
+                    .isFalse());
   }
 
   @Test

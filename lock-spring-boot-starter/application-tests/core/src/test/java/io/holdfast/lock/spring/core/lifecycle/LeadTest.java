@@ -131,14 +131,14 @@ class LeadTest extends LockFixture {
   }
 
   @Test
-  void stepDown_afterARestart_endsTheTermOfTheNewClient() {
+  void stepDown_afterARestart_endsTheNewTerm() {
     work.finish();
     leading(application(), () -> {})
         .run(
             context -> {
               work.awaitTerm(1);
               context.stop();
-              context.getBean(Candidacy.class).stepDown(); // Does nothing without a client.
+              context.getBean(Candidacy.class).stepDown(); // Does nothing without a term.
               context.start();
               work.awaitTerm(2);
 

@@ -1,6 +1,5 @@
 package io.holdfast.lock.spring.core.lifecycle;
 
-import static java.util.concurrent.TimeUnit.MINUTES;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.lock.DistributedLatch;
@@ -20,7 +19,6 @@ import io.holdfast.server.embedded.InMemoryRedis;
 import io.holdfast.server.testing.FreePort;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
@@ -29,7 +27,7 @@ import org.springframework.context.ConfigurableApplicationContext;
 
 /**
  * What an application got from its lock client before its context was stopped and started again, as
- * the test framework does with a context that no test uses, and CRaC after a checkpoint.
+ * the test framework does with a context that no test uses.
  */
 @Tag("ci")
 class RestartTest extends LockFixture {
@@ -60,7 +58,7 @@ class RestartTest extends LockFixture {
   }
 
   @Test
-  void leader_isNotifiedOfTheStop_andElectedAgain() {
+  void campaign_keepsItsTerm() {
     application()
         .run(
             context -> {
@@ -68,12 +66,12 @@ class RestartTest extends LockFixture {
               Candidacy candidacy =
                   context.getBean(LockClient.class).election("leader").campaign(candidate);
               candidate.awaitEvents("elected");
-              context.getSourceApplicationContext().stop();
-              candidate.awaitEvents("elected", "lost");
-              assertThat(candidacy.term()).isEmpty();
-              context.getSourceApplicationContext().start();
-              candidate.awaitEvents("elected", "lost", "elected");
-              assertThat(candidacy.term()).map(Lease::isHeld).contains(true);
+              Lease term = candidacy.term().orElseThrow();
+
+              restart(context.getSourceApplicationContext());
+
+              assertThat(candidacy.term()).contains(term);
+              assertThat(candidate.events).containsExactly("elected");
             });
   }
 
@@ -167,37 +165,6 @@ class RestartTest extends LockFixture {
                 candidate.awaitEvents("elected");
                 candidacy.resign(); // Without Redis, the end of the context would wait for this.
               }
-            });
-  }
-
-  @Test
-  void leader_thatIsStoppedWhileElectedRuns_keepsOthersOut() {
-    CompletableFuture<Lease> began = new CompletableFuture<>();
-    CompletableFuture<Void> mayReturn = new CompletableFuture<>();
-    Recorder candidate =
-        new Recorder() {
-          @Override
-          public void elected(Lease term) {
-            began.complete(term);
-            mayReturn.join();
-            super.elected(term);
-          }
-        };
-    application()
-        .run(
-            context -> {
-              context.getBean(LockClient.class).election("busy").campaign(candidate);
-              Lease term = began.get(1, MINUTES);
-
-              context.getSourceApplicationContext().stop();
-
-              try {
-                assertThat(rival().election("busy").leader()).isPresent();
-                assertThat(term.isHeld()).isFalse();
-              } finally {
-                mayReturn.complete(null);
-              }
-              candidate.awaitEvents("elected", "lost");
             });
   }
 }

@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.test.system.CapturedOutput;
@@ -78,7 +79,7 @@ class StartWithoutQuorumTest {
         .withPropertyValues(properties);
   }
 
-  /** A training run for a class archive exits, and a checkpoint is taken, at the same point. */
+  /** A training run for a class archive exits at that point. */
   @Test
   @Timeout(value = 3, unit = TimeUnit.MINUTES)
   void checks_beforeTheLifecycleStarts_doNotWaitForTheQuorum(CapturedOutput output) {
@@ -99,15 +100,31 @@ class StartWithoutQuorumTest {
   }
 
   @Test
-  void limits_withoutFailFast_areCheckedWhenTheQuorumAppears(CapturedOutput output) {
-    withoutQuorum("holdfast.lock.fail-fast=false", "holdfast.lock.redlock.connect-timeout=3s")
-        .run(
-            context -> {
-              assertThat(context).hasNotFailed();
+  void limits_withoutFailFast_areCheckedWithoutTheQuorum(CapturedOutput output) {
+    withoutQuorum("holdfast.lock.fail-fast=false", "holdfast.lock.redlock.connect-timeout=300ms")
+        .run(context -> assertThat(context).hasNotFailed());
 
-              startMasters();
+    assertThat(output.getAll()).contains(WARNING, "cannot connect to Redis yet");
+  }
 
-              Awaitility.await().until(() -> output.getAll().contains(WARNING));
-            });
+  @Test
+  void failedStart_endsTheWaitForTheQuorum() {
+    withoutQuorum("holdfast.lock.redlock.connect-timeout=10m")
+        .withBean(
+            SmartInitializingSingleton.class,
+            () ->
+                () -> {
+                  Awaitility.await().until(StartWithoutQuorumTest::isWaitingForAQuorum);
+                  throw new IllegalStateException("a bean fails");
+                })
+        .run(context -> assertThat(context).getFailure().hasMessage("a bean fails"));
+
+    Awaitility.await().until(() -> !isWaitingForAQuorum());
+  }
+
+  private static boolean isWaitingForAQuorum() {
+    return Thread.getAllStackTraces().values().stream()
+        .flatMap(Stream::of)
+        .anyMatch(frame -> frame.getClassName().endsWith(".QuorumStartup"));
   }
 }

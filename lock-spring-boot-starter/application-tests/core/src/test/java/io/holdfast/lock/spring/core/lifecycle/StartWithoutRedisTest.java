@@ -13,10 +13,7 @@ import io.holdfast.server.embedded.InMemoryRedis;
 import io.holdfast.server.testing.FreePort;
 import io.lettuce.core.AbstractRedisClient;
 import io.lettuce.core.resource.ClientResources;
-import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
-import java.net.SocketTimeoutException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -24,7 +21,6 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.awaitility.Awaitility;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -33,9 +29,8 @@ import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ApplicationContext;
-import org.springframework.context.SmartLifecycle;
+import org.springframework.context.LifecycleProcessor;
 import org.springframework.context.support.DefaultLifecycleProcessor;
-import org.springframework.core.SpringProperties;
 import org.springframework.data.redis.connection.lettuce.LettuceConnectionFactory;
 import org.springframework.test.util.ReflectionTestUtils;
 
@@ -44,8 +39,6 @@ import org.springframework.test.util.ReflectionTestUtils;
 class StartWithoutRedisTest extends LockFixture {
 
   private final Set<Thread> threadsOfEarlierTests = Thread.getAllStackTraces().keySet();
-
-  private static final String CHECKPOINT = "spring.context.checkpoint";
 
   private final int port = FreePort.next();
 
@@ -75,29 +68,25 @@ class StartWithoutRedisTest extends LockFixture {
     return "" + ReflectionTestUtils.<Object>invokeMethod(indicator, "health");
   }
 
-  @AfterEach
-  void resetCheckpoint() {
-    SpringProperties.setProperty(CHECKPOINT, null);
-  }
-
   @Test
-  void start_waitsForRedisUntilTheConnectTimeout() {
+  @ExtendWith(OutputCaptureExtension.class)
+  void start_waitsForRedisUntilTheConnectTimeout(CapturedOutput output) {
     CompletableFuture<Void> started =
         CompletableFuture.runAsync(
             () ->
-                withoutRedis()
+                withoutRedis("holdfast.lock.wait-time=0s")
                     .run(context -> assertThat(context.getBean(Work.class).run()).isTrue()));
-    Awaitility.await().until(this::isConnecting);
+    Awaitility.await().until(() -> output.getAll().contains("cannot connect to Redis yet"));
     try (InMemoryRedis late = InMemoryRedis.builder().port(port).start()) {
       assertThat(late.port()).isEqualTo(port);
       started.join();
     }
   }
 
-  private boolean isConnecting() {
+  private boolean hasThreadsOfAClient() {
     return Thread.getAllStackTraces().keySet().stream()
         .filter(thread -> !threadsOfEarlierTests.contains(thread))
-        .anyMatch(thread -> thread.getName().equals("lock-connect"));
+        .anyMatch(thread -> thread.getName().startsWith("lock-"));
   }
 
   @Test
@@ -108,7 +97,8 @@ class StartWithoutRedisTest extends LockFixture {
 
   @Test
   void start_withoutFailFast_connectsInTheBackground() {
-    withoutRedis("holdfast.lock.fail-fast=false")
+    // As in any outage, a call waits for Redis until its wait time ends.
+    withoutRedis("holdfast.lock.fail-fast=false", "holdfast.lock.wait-time=0s")
         .run(
             context -> {
               Work work = context.getBean(Work.class);
@@ -120,7 +110,8 @@ class StartWithoutRedisTest extends LockFixture {
               assertThat(catchThrowable(lock::acquire))
                   .isInstanceOf(LockUnavailableException.class)
                   .hasMessageContaining("'later'");
-              assertThat(lock.acquireAsync().toCompletableFuture()).isCompletedExceptionally();
+              assertThat(catchThrowable(lock.acquireAsync().toCompletableFuture()::join))
+                  .hasCauseInstanceOf(LockUnavailableException.class);
 
               try (InMemoryRedis late = InMemoryRedis.builder().port(port).start()) {
                 assertThat(late.port()).isEqualTo(port);
@@ -191,14 +182,14 @@ class StartWithoutRedisTest extends LockFixture {
   }
 
   @Test
-  void stop_beforeTheFirstConnection_endsTheThreadsOfLettuce() {
+  void close_beforeTheFirstConnection_endsTheThreadsOfLettuce() {
     RecordingFactory factory = new RecordingFactory(port);
     bare()
         .withBean(LettuceConnectionFactory.class, () -> factory)
         .withPropertyValues("holdfast.lock.fail-fast=false")
         .run(
             context -> {
-              context.getSourceApplicationContext().stop();
+              context.getSourceApplicationContext().close();
 
               factory.awaitEndOfThreads();
             });
@@ -216,10 +207,10 @@ class StartWithoutRedisTest extends LockFixture {
   }
 
   @Test
-  void stop_doesNotWaitForABackgroundConnection() {
+  void close_whileConnectingInTheBackground_endsTheThreadsOfTheClient() {
     withoutRedis("holdfast.lock.fail-fast=false")
         .run(context -> context.getSourceApplicationContext().close());
-    Awaitility.await().until(() -> !isConnecting());
+    Awaitility.await().until(() -> !hasThreadsOfAClient());
   }
 
   @Test
@@ -236,57 +227,25 @@ class StartWithoutRedisTest extends LockFixture {
     }
   }
 
-  /**
-   * Starts before all other beans, as a checkpoint on refresh would, and records whether a client
-   * has connected.
-   */
-  static final class FirstStarted implements SmartLifecycle {
-
-    private final ServerSocket server;
-    private final AtomicBoolean wasConnected;
-
-    FirstStarted(ServerSocket server, AtomicBoolean wasConnected) {
-      this.server = server;
-      this.wasConnected = wasConnected;
-    }
-
-    @Override
-    public void start() {
-      try {
-        server.setSoTimeout(300);
-        server.accept().close();
-        wasConnected.set(true);
-      } catch (SocketTimeoutException none) {
-        wasConnected.set(false);
-      } catch (IOException e) {
-        throw new AssertionError(e);
-      }
-    }
-
-    @Override
-    public void stop() {}
-
-    @Override
-    public boolean isRunning() {
-      return false;
-    }
-
-    @Override
-    public int getPhase() {
-      return Integer.MIN_VALUE;
-    }
-  }
-
+  /** A training run for a class archive exits at that point, usually without a Redis. */
   @Test
-  void checkpointOnRefresh_findsNoConnection() throws IOException {
-    // This class reads the property once for each JVM, which must happen before the test sets it.
-    assertThat(new DefaultLifecycleProcessor().isRunning()).isFalse();
-    SpringProperties.setProperty(CHECKPOINT, "onRefresh");
-    AtomicBoolean wasConnected = new AtomicBoolean(true);
-    try (ServerSocket server = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
-      withoutRedis("holdfast.lock.redis.connect-timeout=100ms")
-          .withBean(FirstStarted.class, () -> new FirstStarted(server, wasConnected))
-          .run(context -> assertThat(wasConnected).isFalse());
+  void creationOfTheBeans_doesNotWaitForRedis() {
+    List<InMemoryRedis> late = new ArrayList<>();
+    LifecycleProcessor startsRedisFirst =
+        new DefaultLifecycleProcessor() {
+          @Override
+          public void onRefresh() {
+            late.add(InMemoryRedis.builder().port(port).start());
+            super.onRefresh();
+          }
+        };
+
+    try {
+      withoutRedis()
+          .withBean("lifecycleProcessor", LifecycleProcessor.class, () -> startsRedisFirst)
+          .run(context -> assertThat(context).hasNotFailed());
+    } finally {
+      late.forEach(InMemoryRedis::close);
     }
   }
 }
