@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.lock.spi.AcquireReply;
 import io.holdfast.lock.spi.GrantListener;
+import io.holdfast.lock.spi.InProcessBackend;
 import io.holdfast.lock.spi.LeaseKey;
 import io.holdfast.lock.spi.LeaseListener;
-import io.holdfast.lock.spi.LockBackend;
 import io.holdfast.lock.spi.ReleaseReply;
 import io.holdfast.lock.spi.Renewal;
 import io.holdfast.lock.spi.RenewalReply;
@@ -18,7 +18,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
 /** Records every request; the test completes the replies. */
-public final class ScriptedBackend implements LockBackend {
+public final class ScriptedBackend extends InProcessBackend {
 
   public record Request(
       LeaseKey key, GrantListener listener, CompletableFuture<AcquireReply> reply) {}
@@ -109,7 +109,7 @@ public final class ScriptedBackend implements LockBackend {
   @Override
   public List<CompletionStage<ReleaseReply>> releaseAll(List<LeaseKey> keys) {
     releasedTogether.add(keys.size());
-    return LockBackend.super.releaseAll(keys);
+    return super.releaseAll(keys);
   }
 
   @Override

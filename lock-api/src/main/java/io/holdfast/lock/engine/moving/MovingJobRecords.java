@@ -1,6 +1,6 @@
 package io.holdfast.lock.engine.moving;
 
-import io.holdfast.lock.engine.locks.JobRecords.Order;
+import io.holdfast.lock.spi.JobOrder;
 import io.holdfast.lock.spi.JobReply;
 import io.holdfast.lock.spi.JobUpdate;
 import java.time.Duration;
@@ -45,7 +45,7 @@ final class MovingJobRecords {
     this.sides = sides;
   }
 
-  CompletionStage<JobReply> send(String name, @Nullable JobUpdate update, Order order) {
+  CompletionStage<JobReply> send(String name, @Nullable JobUpdate update, JobOrder order) {
     Job created = new Job(name, order);
     Job known = jobs.putIfAbsent(name, created);
     if (known == null) {
@@ -71,7 +71,7 @@ final class MovingJobRecords {
   private record Change(Copies before, JobUpdate update) {}
 
   /** The replies of both sides. */
-  private record Copies(JobReply previous, JobReply current, Order order) {
+  private record Copies(JobReply previous, JobReply current, JobOrder order) {
 
     /**
      * Returns the earlier of the two clocks. So whatever an old or new client writes later has a
@@ -98,12 +98,12 @@ final class MovingJobRecords {
   private final class Job {
 
     private final String name;
-    private final Order order;
+    private final JobOrder order;
 
     /** This client's change that may have reached only the previous side. */
     private final AtomicReference<@Nullable Change> unfinished = new AtomicReference<>();
 
-    Job(String name, Order order) {
+    Job(String name, JobOrder order) {
       this.name = name;
       this.order = order;
     }

@@ -2,8 +2,8 @@ package io.holdfast.lock.engine.moving;
 
 import io.holdfast.lock.Leader;
 import io.holdfast.lock.LockType;
-import io.holdfast.lock.engine.locks.JobRecords;
 import io.holdfast.lock.spi.AcquireReply;
+import io.holdfast.lock.spi.JobOrder;
 import io.holdfast.lock.spi.JobReply;
 import io.holdfast.lock.spi.JobUpdate;
 import io.holdfast.lock.spi.LatchKey;
@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * client, so the reply that is further on counts.
  */
 record MovingSynchronizers(Sides sides, MovingAcquisitions acquisitions, MovingJobRecords records)
-    implements SynchronizerBackend, JobRecords.Replicated {
+    implements SynchronizerBackend {
 
   /** An election needs only one side that has elections. On the other side it is a mutex. */
   @Override
@@ -123,8 +123,7 @@ record MovingSynchronizers(Sides sides, MovingAcquisitions acquisitions, MovingJ
   }
 
   @Override
-  public CompletionStage<JobReply> job(
-      String name, @Nullable JobUpdate update, JobRecords.Order order) {
+  public CompletionStage<JobReply> job(String name, @Nullable JobUpdate update, JobOrder order) {
     return records.send(name, update, order);
   }
 }

@@ -2,8 +2,8 @@ package io.holdfast.examples.benchmarks;
 
 import io.holdfast.lock.spi.AcquireReply;
 import io.holdfast.lock.spi.GrantListener;
+import io.holdfast.lock.spi.InProcessBackend;
 import io.holdfast.lock.spi.LeaseKey;
-import io.holdfast.lock.spi.LockBackend;
 import io.holdfast.lock.spi.ReleaseReply;
 import io.holdfast.lock.spi.Renewal;
 import io.holdfast.lock.spi.RenewalReply;
@@ -15,7 +15,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** Grants every request immediately, so that only the cost of the client remains. */
-final class InstantBackend implements LockBackend {
+final class InstantBackend extends InProcessBackend {
 
   private final AtomicLong fencingToken = new AtomicLong();
 
