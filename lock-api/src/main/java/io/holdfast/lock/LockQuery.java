@@ -2,6 +2,7 @@ package io.holdfast.lock;
 
 import io.holdfast.lock.internal.Durations;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
@@ -108,11 +109,9 @@ public record LockQuery(
   }
 
   private boolean matches(LockList.Entry lock) {
-    List<String> owners =
-        Stream.concat(
-                lock.holders().stream().map(LockHolder::owner),
-                lock.waiters().stream().map(LockWaiter::owner))
-            .toList();
+    List<String> owners = new ArrayList<>();
+    lock.holders().forEach(holder -> owners.add(holder.owner()));
+    lock.waiters().forEach(waiter -> owners.add(waiter.owner()));
     return matches(lock.lockName(), owners, !lock.waiters().isEmpty());
   }
 }

@@ -2,6 +2,7 @@ package io.holdfast.lock.engine.locks;
 
 import io.holdfast.lock.LocalLease;
 import io.holdfast.lock.LockType;
+import io.holdfast.lock.engine.lease.Acquisition;
 import io.holdfast.lock.engine.lease.Grant;
 import io.holdfast.lock.engine.lease.ManagedLease;
 import io.holdfast.lock.engine.lease.NamedLock;
@@ -13,12 +14,13 @@ import io.holdfast.lock.spi.LocalLock;
 import io.holdfast.lock.spi.LocalLock.Hold;
 import io.holdfast.lock.spi.LockId;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.TreeSet;
-import java.util.function.Consumer;
+import java.util.PriorityQueue;
+import java.util.Queue;
 import java.util.function.IntFunction;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -97,70 +99,53 @@ record LockDescriptions(NamedLocks all, LatchWaiters latchWaiters) {
    * for. Describes only these, because a client can have many thousands.
    */
   List<LocalLock> first(Predicate<LockId> wanted, int limit) {
-    TreeSet<LockId> first = new TreeSet<>();
-    Predicate<LockId> isBeforeLast =
-        id -> wanted.test(id) && (first.size() < limit || id.compareTo(first.last()) < 0);
-    Consumer<LockId> add =
-        id -> {
-          if (first.add(id) && first.size() > limit) {
-            first.pollLast();
-          }
-        };
-    waiting().map(Waiter::lock).filter(isBeforeLast).forEach(add);
-    all.grants()
-        .forEach(
-            grant -> {
-              LockId id = idOf(grant);
-              if (isBeforeLast.test(id) && isHeldOrRetained(grant)) {
-                add.accept(id);
-              }
-            });
-    Map<LockId, Summary> locks = new HashMap<>();
-    first.forEach(id -> locks.put(id, new Summary(id)));
-    addDetails(locks);
-    return first.stream().map(id -> Objects.requireNonNull(locks.get(id)).toLocalLock()).toList();
+    Map<LockId, Summary> latches = latches(wanted);
+    List<LockId> ids = new ArrayList<>(latches.keySet());
+    all.all().map(NamedLock::id).filter(wanted).forEach(ids::add);
+    Queue<LockId> byId = new PriorityQueue<>(ids);
+    List<LocalLock> first = new ArrayList<>();
+    LockId previous = null;
+    while (first.size() < limit && !byId.isEmpty()) {
+      LockId id = byId.remove();
+      Summary summary = id.type() == LockType.LATCH ? latches.get(id) : describe(id);
+      // A lock that is released and acquired again meanwhile can be found twice.
+      if (summary != null && summary.isInUse() && !id.equals(previous)) {
+        first.add(summary.toLocalLock());
+      }
+      previous = id;
+    }
+    return first;
   }
 
-  /** An acquisition or a thread that waits for a lock. */
-  private record Waiter(LockId lock, Duration waited) {}
-
-  private Stream<Waiter> waiting() {
+  private Map<LockId, Summary> latches(Predicate<LockId> wanted) {
     long now = all.engine.now();
-    return Stream.concat(
-        all.waiters()
-            .filter(one -> one.mayWait() && !one.isDone())
-            .map(one -> new Waiter(LockId.of(one.key), one.elapsedWait(now))),
-        latchWaiters
-            .all()
-            .map(
-                one ->
-                    new Waiter(new LockId(LockType.LATCH, one.key.name()), one.elapsedWait(now))));
-  }
-
-  private static boolean isHeldOrRetained(Grant grant) {
-    ManagedLease lease = ManagedLease.of(grant);
-    return lease == null ? isRetained(grant) : lease.state().isLive();
-  }
-
-  /** Adds the waiters and holds of the locks in the map. */
-  private void addDetails(Map<LockId, Summary> locks) {
-
-    waiting()
+    Map<LockId, Summary> latches = new HashMap<>();
+    latchWaiters
+        .all()
         .forEach(
             waiter -> {
-              Summary summary = locks.get(waiter.lock());
-              if (summary != null) {
-                summary.addWaiter(waiter.waited());
+              LockId id = new LockId(LockType.LATCH, waiter.key.name());
+              if (wanted.test(id)) {
+                latches.computeIfAbsent(id, Summary::new).addWaiter(waiter.elapsedWait(now));
               }
             });
-    all.grants()
-        .forEach(
-            grant -> {
-              Summary summary = locks.get(idOf(grant));
-              if (summary != null) {
-                summary.add(grant, this::awaitedBy);
-              }
-            });
+    return latches;
+  }
+
+  /** Returns null if this client has stopped using the lock. */
+  private @Nullable Summary describe(LockId id) {
+    NamedLock lock = all.find(id.type(), id.lockName());
+    if (lock == null) {
+      return null;
+    }
+    Summary summary = new Summary(id);
+    for (Acquisition waiter : lock.waiters()) {
+      if (waiter.mayWait() && !waiter.isDone()) {
+        summary.addWaiter(waiter.elapsedWait(all.engine.now()));
+      }
+    }
+    lock.grants().forEach(grant -> summary.add(grant, this::awaitedBy));
+    return summary;
   }
 
   private static Hold holdOf(Grant grant, ManagedLease lease, List<LockId> waitsFor) {
@@ -184,6 +169,10 @@ record LockDescriptions(NamedLocks all, LatchWaiters latchWaiters) {
 
     Summary(LockId id) {
       this.id = id;
+    }
+
+    boolean isInUse() {
+      return hold != null || waiters > 0;
     }
 
     void addWaiter(Duration waited) {

@@ -1,9 +1,6 @@
 package io.holdfast.lock.redis.internal.admin;
 
-import static java.util.stream.Collectors.groupingBy;
-import static java.util.stream.Collectors.toList;
-import static java.util.stream.Collectors.toMap;
-import static java.util.stream.Collectors.toUnmodifiableSet;
+import static java.util.stream.Collectors.toSet;
 
 import io.holdfast.lock.LockHolder;
 import io.holdfast.lock.LockHolder.State;
@@ -16,6 +13,7 @@ import io.holdfast.lock.spi.LocalLock;
 import io.holdfast.lock.spi.LockId;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -24,7 +22,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -68,10 +65,10 @@ final class LockListing {
     private @Nullable StoredLock stored;
 
     private boolean isReadAgain;
-    private Set<String> digestsBefore = Set.of();
+    private List<Grant> grantsBefore = List.of();
 
-    Stream<Grant> grants() {
-      return Stream.ofNullable(stored).flatMap(lock -> lock.grants().stream());
+    List<Grant> grants() {
+      return stored == null ? List.of() : stored.grants();
     }
   }
 
@@ -95,13 +92,16 @@ final class LockListing {
 
   /** Adds a lock that was read before the clients were asked. */
   synchronized void addFirstRead(StoredLock lock) {
-    List<String> owners = lock.grants().stream().map(Grant::owner).toList();
-    boolean hasWaiters = lock.grants().stream().anyMatch(Grant::hasWaiters);
+    List<String> owners = new ArrayList<>(1);
+    boolean hasWaiters = false;
+    for (Grant grant : lock.grants()) {
+      owners.add(grant.owner());
+      hasWaiters |= grant.hasWaiters();
+    }
     if (!owners.isEmpty() && query.matches(lock.id().lockName(), owners, hasWaiters)) {
       Sources sources = sourcesOf(lock.id());
       sources.stored = lock;
-      sources.digestsBefore =
-          lock.grants().stream().map(Grant::digest).collect(toUnmodifiableSet());
+      sources.grantsBefore = lock.grants();
     }
   }
 
@@ -149,13 +149,12 @@ final class LockListing {
   }
 
   private static boolean isConfirmed(LockId id, Sources sources) {
-    Map<String, Integer> stored =
-        sources
-            .grants()
-            .collect(toMap(Grant::owner, grant -> grant.permitsOf(id.type()), Integer::sum));
-    Map<String, Integer> reported =
-        sources.claims.stream()
-            .collect(toMap(Claim::owner, claim -> claim.hold().permits(), Integer::sum));
+    Map<String, Integer> stored = new HashMap<>();
+    sources
+        .grants()
+        .forEach(one -> stored.merge(one.owner(), one.permitsOf(id.type()), Integer::sum));
+    Map<String, Integer> reported = new HashMap<>();
+    sources.claims.forEach(one -> reported.merge(one.owner(), one.hold().permits(), Integer::sum));
     return !stored.isEmpty() && stored.equals(reported);
   }
 
@@ -205,7 +204,7 @@ final class LockListing {
       survey.clients().forEach(c -> answers.merge(c.owner(), c.isComplete(), Boolean::logicalAnd));
       long named =
           locks.values().stream()
-              .flatMap(Sources::grants)
+              .flatMap(sources -> sources.grants().stream())
               .filter(grant -> !grant.isForeign() && !answers.containsKey(grant.owner()))
               .map(Grant::owner)
               .distinct()
@@ -216,8 +215,10 @@ final class LockListing {
     }
 
     LockList.Entry entry(LockId id, Sources sources) {
-      Map<String, List<Grant>> byOwner =
-          sources.grants().collect(groupingBy(Grant::owner, LinkedHashMap::new, toList()));
+      Map<String, List<Grant>> byOwner = new LinkedHashMap<>();
+      for (Grant grant : sources.grants()) {
+        byOwner.computeIfAbsent(grant.owner(), any -> new ArrayList<>(1)).add(grant);
+      }
       boolean isCertain =
           sources.isReadAgain && sources.stored != null && !sources.stored.isTruncated();
       List<LockHolder> holders = new ArrayList<>(1);
@@ -226,7 +227,10 @@ final class LockListing {
           holders.add(reported(claim, byOwner.getOrDefault(claim.owner(), List.of())));
         }
       }
-      byOwner.forEach((owner, grants) -> addUnreported(id.type(), sources, grants, holders));
+      // Otherwise the clients have confirmed every grant, which is the common case.
+      if (sources.isReadAgain || !isConfirmed(id, sources)) {
+        byOwner.forEach((owner, grants) -> addUnreported(id.type(), sources, grants, holders));
+      }
       holders.sort(LONGEST_FIRST);
       sources.waiters.sort(Comparator.comparing(LockWaiter::longestWait).reversed());
       return new LockList.Entry(id.type(), id.lockName(), holders, sources.waiters);
@@ -276,8 +280,9 @@ final class LockListing {
   }
 
   private static List<Grant> inBothReads(Sources sources, List<Grant> grants) {
+    Set<String> before = sources.grantsBefore.stream().map(Grant::digest).collect(toSet());
     return grants.stream()
-        .filter(grant -> sources.isReadAgain && sources.digestsBefore.contains(grant.digest()))
+        .filter(grant -> sources.isReadAgain && before.contains(grant.digest()))
         .toList();
   }
 
@@ -295,9 +300,8 @@ final class LockListing {
   }
 
   private static @Nullable Duration remaining(List<Grant> grants) {
-    return grants.stream()
-        .max(Comparator.comparingLong(Grant::remainingMillis))
-        .map(Grant::remaining)
-        .orElse(null);
+    return grants.isEmpty()
+        ? null
+        : Collections.max(grants, Comparator.comparingLong(Grant::remainingMillis)).remaining();
   }
 }

@@ -1,7 +1,5 @@
 package io.holdfast.lock.redis.internal.admin;
 
-import static java.util.stream.Collectors.joining;
-
 import io.holdfast.lock.LockType;
 import io.holdfast.lock.spi.LocalLock;
 import io.holdfast.lock.spi.LockId;
@@ -68,10 +66,16 @@ record LockPage(long request, String inbox, String owner, boolean hasMore, List<
   }
 
   private static String line(LocalLock lock) {
-    String line = fields(idFields(lock.id()), lock.waiters(), lock.longestWait().toMillis());
+    String line =
+        fields(
+            lock.id().type(), lock.id().lockName(), lock.waiters(), lock.longestWait().toMillis());
     LocalLock.Hold hold = lock.hold();
     if (hold == null) {
       return line;
+    }
+    StringJoiner awaited = new StringJoiner("\t");
+    for (LockId id : hold.waitsFor().subList(0, Math.min(MAX_AWAITED, hold.waitsFor().size()))) {
+      awaited.add(fields(id.type(), id.lockName()));
     }
     return fields(
         line,
@@ -80,15 +84,15 @@ record LockPage(long request, String inbox, String owner, boolean hasMore, List<
         flag(hold.retained()),
         hold.heldFor().toMillis(),
         hold.fencingToken(),
-        hold.waitsFor().stream().limit(MAX_AWAITED).map(LockPage::idFields).collect(joining("\t")));
+        awaited);
   }
 
-  private static String idFields(LockId id) {
-    return id.type() + "\t" + id.lockName();
-  }
-
-  private static String fields(Object... values) {
-    return Arrays.stream(values).map(String::valueOf).collect(joining("\t"));
+  private static String fields(Object first, Object... others) {
+    StringBuilder line = new StringBuilder().append(first);
+    for (Object value : others) {
+      line.append('\t').append(value);
+    }
+    return line.toString();
   }
 
   private static int flag(boolean value) {

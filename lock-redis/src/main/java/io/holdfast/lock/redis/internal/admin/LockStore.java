@@ -217,6 +217,9 @@ final class LockStore {
    */
   private List<Grant> blocking(List<Grant> ofAllCopies, int unknown) {
     int needed = copies.majority() - unknown;
+    if (needed == 1 && ofAllCopies.size() == 1) {
+      return ofAllCopies;
+    }
     return ofAllCopies.stream()
         .sorted(Comparator.comparingLong(Grant::remainingMillis).reversed())
         .collect(groupingBy(Grant::digest, LinkedHashMap::new, toList()))
