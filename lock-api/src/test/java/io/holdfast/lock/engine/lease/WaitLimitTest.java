@@ -742,13 +742,16 @@ class WaitLimitTest {
       Lease second = hold(other.lock("b"));
       Duration time = Duration.ofSeconds(2);
       LockOptions brief = LockOptions.builder().fixedLease(time).waitTime(time).build();
-      CompletableFuture<Lease> both = call(small.multiLock(List.of("a", "b"), brief));
+      CompletableFuture<Lease> all = call(small.multiLock(List.of("a", "b", "c"), brief));
       runtime.advance(time.minusMillis(100));
-      runtime.pause(Duration.ofMillis(100));
-
+      backend.inject(Fault.DELAYS_REPLY);
       second.release();
+      runtime.advance(Duration.ofMillis(150));
+      assertThat(placesOf(small)).as("while the last grant is on its way").isOne();
 
-      assertThat(failureOf(both)).isInstanceOf(LockTimeoutException.class);
+      backend.sendDelayedReplies();
+
+      assertThat(failureOf(all)).isInstanceOf(LockTimeoutException.class);
       assertThat(placesOf(small)).isZero();
     }
 
