@@ -47,7 +47,6 @@ class MutantsIT {
           entry("a late request sets the first lease time again", 5_290L),
           entry("a node that lost a held lease is not locked again", 7_485L),
           entry("a failed attempt is not undone", 8_593L),
-          entry("a request after the wait time starts another request timeout", 20_356L),
           entry("a lease ignores that the time of its retained lock was shortened", 133_916L),
           entry("the time limit of a recall is not set if another request follows", 177_567L));
 
@@ -56,6 +55,9 @@ class MutantsIT {
    */
   private static final Map<String, String> UNIT_TESTS =
       Map.of(
+          "a request after the wait time starts another request timeout",
+          "io.holdfast.lock.engine.lease.LocalQueueTest"
+              + "#waiterBehindOneThatIsCancelled_endsOneRequestTimeoutAfterItsWaitTime",
           "a release has another wait time than its acquisition",
           "io.holdfast.lock.engine.lease.LateReplyTest#release_hasTheWaitTimeOfItsAcquisition",
           "a lock is released only once after a request without a reply",
