@@ -51,6 +51,9 @@ final class FencedCall implements Case {
   /** One row in the database. */
   static class Account {
 
+    static final String READ = "SELECT balance FROM account WHERE id = 1";
+    static final String UPDATE = "UPDATE account SET balance = balance + 1 WHERE id = 1";
+
     private final JdbcTemplate jdbc;
 
     Account(DataSource dataSource) {
@@ -61,12 +64,12 @@ final class FencedCall implements Case {
 
     @Transactional(readOnly = true)
     public void read() {
-      jdbc.queryForList("SELECT balance FROM account WHERE id = 1");
+      jdbc.queryForList(READ);
     }
 
     @Transactional
     public void update() {
-      jdbc.update("UPDATE account SET balance = balance + 1 WHERE id = 1");
+      jdbc.update(UPDATE);
     }
 
     @Transactional
@@ -84,6 +87,11 @@ final class FencedCall implements Case {
       work.run();
     }
 
+    @DistributedLock(name = "order", key = "#{#p0}", fenced = true)
+    public void fencedAll(List<Integer> ids, Runnable work) {
+      work.run();
+    }
+
     @DistributedLock("balance") // With the same name, the starter would report a mistake.
     public void unfenced(Runnable work) {
       work.run();
@@ -98,14 +106,7 @@ final class FencedCall implements Case {
   @Override
   public void run(Lab lab, Report report) throws Exception {
     try (Postgres database = Postgres.start();
-        ConfigurableApplicationContext application =
-            SpringApplication.run(
-                Application.class,
-                "--spring.main.banner-mode=off",
-                "--spring.datasource.url=" + database.url(),
-                "--holdfast.lock.mistakes=fail",
-                "--holdfast.lock.redis.uri=" + lab.real().uri(),
-                "--holdfast.lock.fencing.initialize-schema=always")) {
+        ConfigurableApplicationContext application = start(database, lab.real())) {
       Locked locked = application.getBean(Locked.class);
       Account account = application.getBean(Account.class);
       Runnable separately =
@@ -116,6 +117,14 @@ final class FencedCall implements Case {
       measure("one transaction", locked, account::readAndUpdate, lab.effort(), report);
       measure("two transactions", locked, separately, lab.effort(), report);
     }
+  }
+
+  static ConfigurableApplicationContext start(Postgres database, ServerProcess redis) {
+    return SpringApplication.run(
+        Application.class,
+        "--spring.datasource.url=" + database.url(),
+        "--holdfast.lock.redis.uri=" + redis.uri(),
+        "--holdfast.lock.fencing.initialize-schema=always");
   }
 
   private static void measure(

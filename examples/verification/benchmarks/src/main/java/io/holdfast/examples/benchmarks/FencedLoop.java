@@ -95,7 +95,7 @@ final class FencedLoop implements Case {
     }
 
     @Transactional
-    @DistributedLock(name = "item", key = "#{#p0}", fenced = true)
+    @DistributedLock(name = "item", key = "#{#p0}", fenced = true, allowInTransaction = true)
     public void loadAndRaise(int id) {
       entities.find(Item.class, id).price++;
     }
@@ -168,7 +168,6 @@ final class FencedLoop implements Case {
   private static ConfigurableApplicationContext start(String policy, Postgres database, Lab lab) {
     return SpringApplication.run(
         Application.class,
-        "--spring.main.banner-mode=off",
         "--spring.datasource.url=" + database.url(),
         "--holdfast.lock.mistakes=" + policy,
         "--holdfast.lock.redis.uri=" + lab.real().uri(),

@@ -16,7 +16,10 @@ final class MarkdownPage {
   String text() {
     StringBuilder text = new StringBuilder();
     text.append("`%s` on %s.%n%n".formatted(command.strip(), machine));
-    text.append("| | case | Holdfast | others |\n|---|---|---|---|\n");
+    text.append(new RatioTable(report.features()).text());
+    if (!report.rows().isEmpty()) {
+      text.append("\n| | case | Holdfast | others |\n|---|---|---|---|\n");
+    }
     for (Row row : report.rows()) {
       text.append(
           "| %s | %s | **%s** | %s |%n"

@@ -10,6 +10,11 @@ final class Report {
 
   private final List<Row> rows = new ArrayList<>();
   private final List<Series> series = new ArrayList<>();
+  private final List<RatioTable.Result> features = new ArrayList<>();
+
+  void add(RatioTable.Result feature) {
+    features.add(feature);
+  }
 
   void add(Row row) {
     rows.add(row);
@@ -22,6 +27,7 @@ final class Report {
   void addAll(Report other) {
     rows.addAll(other.rows);
     series.addAll(other.series);
+    features.addAll(other.features);
   }
 
   List<Row> rows() {
@@ -30,6 +36,10 @@ final class Report {
 
   List<Series> series() {
     return List.copyOf(series);
+  }
+
+  List<RatioTable.Result> features() {
+    return List.copyOf(features);
   }
 
   long count(Row.Verdict verdict) {

@@ -114,10 +114,7 @@ public class ServiceStart {
     Usage all = Usage.now();
     service =
         SpringApplication.run(
-            application,
-            "--spring.main.banner-mode=off",
-            "--spring.data.redis.port=" + port,
-            "--holdfast.lock.enabled=" + starter);
+            application, "--spring.data.redis.port=" + port, "--holdfast.lock.enabled=" + starter);
     cost.mainMillis = (threads.getCurrentThreadCpuTime() - before) / 1_000_000;
     cost.allMillis = Usage.now().since(all).cpuNanos() / 1_000_000;
   }

@@ -17,7 +17,7 @@ final class Table {
   }
 
   String text() {
-    StringBuilder text = new StringBuilder();
+    StringBuilder text = new StringBuilder(new RatioTable(report.features()).text());
     for (Row row : report.rows()) {
       text.append("%-13s%s%n".formatted(row.verdict(), row.what()));
       line(text, row.figure());
