@@ -1,5 +1,8 @@
 package io.holdfast.examples.benchmarks;
 
+import java.lang.management.CompilationMXBean;
+import java.lang.management.ManagementFactory;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -11,6 +14,8 @@ import java.util.stream.Stream;
  * @param startsJvms whether one use takes so long that it gets few rounds
  */
 record Feature(String title, List<Site> sites, boolean startsJvms, Setup setup) implements Case {
+
+  private static final int MAX_WARM_UP_TURNS = 4;
 
   /** Prepares the input, and adds the contenders. */
   @FunctionalInterface
@@ -59,11 +64,27 @@ record Feature(String title, List<Site> sites, boolean startsJvms, Setup setup) 
     report.add(new RatioTable.Result(title, entries, bySite));
   }
 
+  /** Repeats the work until the JIT compiler is mostly idle, but only a few times. */
+  private static void warmUp(Lineup.Timing timing, Duration turn) throws Exception {
+    CompilationMXBean compiler = ManagementFactory.getCompilationMXBean();
+    for (int i = 0; i < MAX_WARM_UP_TURNS; i++) {
+      long beforeMillis = compiler.getTotalCompilationTime();
+      timing.micros(turn);
+      if (compiler.getTotalCompilationTime() - beforeMillis < turn.toMillis() / 3) {
+        return;
+      }
+    }
+  }
+
   /** The warm-up on loopback also serves the other site, where it would make far fewer calls. */
   private Series measure(Site site, List<Lineup.Entry> entries, Effort effort) throws Exception {
     if (!startsJvms && effort != Effort.SMOKE) {
       for (Lineup.Entry entry : entries) {
-        entry.timing().micros(effort.warmUp.dividedBy(site.isLoopback() ? 3 : 20));
+        if (site.isLoopback()) {
+          warmUp(entry.timing(), effort.warmUp.dividedBy(6));
+        } else {
+          entry.timing().micros(effort.warmUp.dividedBy(20));
+        }
       }
     }
     Series time = new Series(title + ", " + site.name(), "us");
