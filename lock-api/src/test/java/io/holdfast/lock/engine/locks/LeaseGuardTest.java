@@ -126,6 +126,16 @@ class LeaseGuardTest implements CallerListener {
     assertEnded();
   }
 
+  /** Such a callback runs on a thread of the client, which has not taken the lease over. */
+  @Test
+  void bareLease_thatItsLossCallbackHasUsed_refusesOneCommit() throws InterruptedException {
+    renewed.acquire();
+    lease.onLost(loss -> lease.fencingToken());
+    CompletableFuture.runAsync(() -> lose("a"), task -> new Thread(task).start()).join();
+
+    assertRefuses();
+  }
+
   @Test
   void fixedLease_thatHasExpired_refusesNothing() throws InterruptedException {
     fixed.acquire();
