@@ -17,7 +17,8 @@ import java.util.List;
  * <pre>
  * the thread holds the lease    its commits are refused
  * in withLease                  until the action has ended
- * by a reentrant lock           until it unlocks, or has seen the loss and may skip the unlock
+ * by a reentrant lock           until it unlocks, or has seen the loss and may skip the unlock;
+ *                               once, if only an inner call has seen the loss
  * by asLock()                   never
  * as a bare lease               once, unless it is closed or another thread has used it
  * </pre>
@@ -33,6 +34,8 @@ final class LeaseGuard implements CallerListener.Guard {
     NONE,
     /** The lease is fixed, and may have been left to expire. */
     UNCERTAIN,
+    /** An inner call has seen the loss. Its answer may also stand for the enclosing calls. */
+    LIKELY,
     CERTAIN
   }
 
@@ -42,6 +45,7 @@ final class LeaseGuard implements CallerListener.Guard {
   private final List<WeakReference<LeaseHandle>> parts = new ArrayList<>(1);
 
   private boolean guardsFixedLease = true;
+  private boolean hasRefused;
 
   /** Creates the guard of a lease that this thread has just acquired. */
   LeaseGuard(Lease lease, HoldCounts holds) {
@@ -78,6 +82,7 @@ final class LeaseGuard implements CallerListener.Guard {
     guardsFixedLease = false;
     LossReason reason = lost == null ? null : lost.managedLease().lossReason();
     if (lost != null && reason != null) {
+      hasRefused = true;
       all.forEach(LeaseHandle::unbind);
       throw lost.managedLease().lossException(reason);
     }
@@ -104,6 +109,7 @@ final class LeaseGuard implements CallerListener.Guard {
         && switch (relianceOn(part)) {
           case NONE -> false;
           case UNCERTAIN -> guardsFixedLease && lease.lossReason() != LossReason.EXPIRED;
+          case LIKELY -> !hasRefused;
           case CERTAIN -> true;
         };
   }

@@ -218,6 +218,34 @@ class LeaseGuardTest implements CallerListener {
   }
 
   @Test
+  void reentrantLock_whoseInnerCallHasSeenTheLoss_refusesOneCommit() {
+    ReentrantDistributedLock lock = renewed.asReentrantLock();
+    lock.lock();
+    lock.lock();
+    lose("a");
+
+    assertThat(lock.isHeldByCurrentThread()).isFalse();
+
+    assertRefuses();
+    assertEnded();
+  }
+
+  @Test
+  void reentrantLock_thatIsLockedAgainAfterTheLoss_refusesNothingForTheOldLease() {
+    ReentrantDistributedLock lock = renewed.asReentrantLock();
+    lock.lock();
+    lock.lock();
+    Guard ofOldLease = guard;
+    lose("a");
+    assertThat(lock.isHeldByCurrentThread()).isFalse();
+    assertThatThrownBy(lock::lock).isInstanceOf(LeaseLostException.class);
+
+    lock.lock();
+
+    assertThatNoException().isThrownBy(ofOldLease::beforeCommit);
+  }
+
+  @Test
   void reentrantLock_thatWasLeftToExpire_refusesNothing() {
     renewed.asReentrantLock().lock(FIXED_TIME.toSeconds(), TimeUnit.SECONDS);
 
