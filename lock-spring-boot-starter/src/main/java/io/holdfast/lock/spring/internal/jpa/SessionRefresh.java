@@ -1,6 +1,7 @@
 package io.holdfast.lock.spring.internal.jpa;
 
 import jakarta.persistence.PersistenceException;
+import java.sql.Connection;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.IdentityHashMap;
@@ -63,8 +64,10 @@ final class SessionRefresh {
     if (session.isTransactionInProgress()) {
       return;
     }
+    boolean isStreaming = isStreaming();
     boolean mayCommit =
         !hasOtherTransaction
+            && !isStreaming
             && !session.getTransactionCoordinator().getTransactionCoordinatorBuilder().isJta();
     if (mayCommit) {
       endSnapshot();
@@ -84,8 +87,23 @@ final class SessionRefresh {
       refreshInTransaction(entities);
     } else {
       refresh(entities);
-      session.afterOperation(/* success= */ true); // Returns a connection that it need not hold.
+      if (!isStreaming) {
+        session.afterOperation(/* success= */ true); // Returns a connection that it need not hold.
+      }
     }
+  }
+
+  /**
+   * Returns whether the application reads a stream of results, which Hibernate would close at the
+   * end of a transaction or operation. Without auto-commit, its snapshot must end all the same.
+   */
+  private boolean isStreaming() {
+    return session
+            .getJdbcCoordinator()
+            .getLogicalConnection()
+            .getResourceRegistry()
+            .hasRegisteredResources()
+        && session.doReturningWork(Connection::getAutoCommit);
   }
 
   /**

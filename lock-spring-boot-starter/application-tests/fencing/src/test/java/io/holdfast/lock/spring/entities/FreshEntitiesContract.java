@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import javax.sql.rowset.serial.SerialBlob;
 import org.hibernate.Hibernate;
 import org.hibernate.Session;
@@ -47,6 +48,22 @@ abstract class FreshEntitiesContract extends DepositContract {
         });
 
     assertThat(stored(Wallet::balance)).isEqualTo(6);
+  }
+
+  @Test
+  void streamOfResults_staysOpen() throws Exception {
+    inRequest(
+        () -> {
+          try (Stream<Coin> coins =
+              entities
+                  .createQuery("from " + Coin.class.getName() + " order by id", Coin.class)
+                  .getResultStream()) {
+            List<Integer> seen = new ArrayList<>();
+            coins.forEach(coin -> locked.withoutTransaction(() -> seen.add(coin.id)));
+
+            assertThat(seen).containsExactly(1, 2);
+          }
+        });
   }
 
   @Test
