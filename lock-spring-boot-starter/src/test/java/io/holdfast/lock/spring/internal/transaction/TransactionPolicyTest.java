@@ -124,6 +124,7 @@ class TransactionPolicyTest extends CallFixture {
                 + METHODS
                 + ".writes",
             "Put the lock on " + METHODS + ".writes",
+            "or begin that transaction inside the locked method",
             "set allowInTransaction = true on " + METHODS + ".mutex");
   }
 
