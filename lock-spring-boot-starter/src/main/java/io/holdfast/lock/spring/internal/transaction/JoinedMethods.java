@@ -45,6 +45,14 @@ public final class JoinedMethods extends TransactionAspectSupport {
     return found;
   }
 
+  /** Returns whether the innermost running transactional method declares {@code REQUIRES_NEW}. */
+  public static boolean isInnermostRequiringNew() {
+    TransactionInfo innermost = currentTransactionInfo();
+    TransactionAttribute declared = innermost == null ? null : innermost.getTransactionAttribute();
+    return declared != null
+        && declared.getPropagationBehavior() == TransactionDefinition.PROPAGATION_REQUIRES_NEW;
+  }
+
   private static @Nullable TransactionInfo outer(TransactionInfo inner) {
     return Getters.field(inner, "oldTransactionInfo") instanceof TransactionInfo outer
         ? outer

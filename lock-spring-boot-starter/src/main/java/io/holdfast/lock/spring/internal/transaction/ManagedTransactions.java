@@ -12,8 +12,13 @@ import org.jspecify.annotations.Nullable;
 /** Transactions that Spring manages, with the declarations that {@link TransactionPolicy} reads. */
 public interface ManagedTransactions extends Transactions {
 
-  /** Returns the name of the active transaction; null if it has none. */
-  @Nullable String name();
+  /**
+   * Returns whether a method that declares {@code REQUIRES_NEW} may have begun the active
+   * transaction.
+   *
+   * @param method its class and name, which its overloads share
+   */
+  boolean isNewFor(String method);
 
   /**
    * Returns the active transaction if it can still write to a database, and otherwise null.

@@ -17,8 +17,9 @@ final class ThreadTransactions implements ManagedTransactions {
   }
 
   @Override
-  public @Nullable String name() {
-    return TransactionSynchronizationManager.getCurrentTransactionName();
+  public boolean isNewFor(String method) {
+    return method.equals(TransactionSynchronizationManager.getCurrentTransactionName())
+        && JoinedMethods.isInnermostRequiringNew();
   }
 
   @Override

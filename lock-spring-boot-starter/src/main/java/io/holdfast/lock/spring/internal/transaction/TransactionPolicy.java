@@ -61,6 +61,6 @@ final class TransactionPolicy {
         return false;
       }
     }
-    return operation.method().toString().equals(transactions.name());
+    return transactions.isNewFor(operation.method().toString());
   }
 }

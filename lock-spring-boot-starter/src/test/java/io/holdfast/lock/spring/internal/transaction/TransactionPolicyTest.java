@@ -55,6 +55,11 @@ class TransactionPolicyTest extends CallFixture {
     @Transactional(propagation = Propagation.REQUIRES_NEW)
     public void suspends() {}
 
+    @Transactional
+    public void suspends(Runnable body) {
+      body.run();
+    }
+
     @DistributedLock(name = "lock:a", allowInTransaction = true)
     public void permitted() {}
 
@@ -150,6 +155,14 @@ class TransactionPolicyTest extends CallFixture {
   @Test
   void methodThatSuspendsTheTransaction_releasesAtItsOwnEnd() {
     methods.writes(methods::suspends);
+
+    assertThat(ends).containsExactly("commit a", "commit ");
+  }
+
+  /** Spring gives the transactions of both methods the same name. */
+  @Test
+  void methodThatSuspendsTheTransactionOfItsOverload_releasesAtItsOwnEnd() {
+    methods.suspends(methods::suspends);
 
     assertThat(ends).containsExactly("commit a", "commit ");
   }
