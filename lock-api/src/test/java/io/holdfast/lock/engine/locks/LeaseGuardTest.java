@@ -19,6 +19,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -45,9 +46,9 @@ class LeaseGuardTest implements CallerListener {
   public void beforeAcquisition(List<String> lockNames) {}
 
   @Override
-  public void onAcquired(Lease acquired, Guard ofLease) {
+  public void onAcquired(Lease acquired, Supplier<Guard> ofLease) {
     lease = acquired;
-    guard = ofLease;
+    guard = ofLease.get();
   }
 
   @Override

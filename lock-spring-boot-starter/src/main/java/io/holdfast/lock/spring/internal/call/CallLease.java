@@ -105,7 +105,7 @@ public final class CallLease {
   RunningCalls.@Nullable Conflict start() {
     for (SharedLease shared : leases) {
       RunningCalls.Conflict conflict =
-          mustNotOverlap(shared) ? shared.running.add(this, namesOf(shared)) : null;
+          mustNotOverlap(shared) ? shared.running().add(this, namesOf(shared)) : null;
       if (conflict != null) {
         stop();
         return conflict;
@@ -118,7 +118,7 @@ public final class CallLease {
   public void stop() {
     for (SharedLease shared : leases) {
       if (mustNotOverlap(shared)) {
-        shared.running.remove(this, namesOf(shared));
+        shared.running().remove(this, namesOf(shared));
       }
     }
   }
@@ -141,7 +141,7 @@ public final class CallLease {
   public void beginClosing(CompletableFuture<?> end) {
     for (SharedLease shared : leases) {
       if (mayHaveSiblings(shared)) {
-        shared.running.onClosing(this, end);
+        shared.running().onClosing(this, end);
       }
     }
   }
@@ -149,7 +149,7 @@ public final class CallLease {
   /** Returns the end of a closing call that would overlap with this call; null if there is none. */
   public @Nullable CompletableFuture<?> closingSibling() {
     for (SharedLease shared : leases) {
-      CompletableFuture<?> end = shared.running.closingBeside(this);
+      CompletableFuture<?> end = shared == acquired ? null : shared.running().closingBeside(this);
       if (end != null) {
         return end;
       }
