@@ -58,7 +58,7 @@ public final class LeaseTimeChange {
       return ReplyWait.join(engine.backend, renewal, engine.backend.requestTimeout());
     } catch (TimeoutException e) {
       throw new LockUnavailableException(
-          lease.lockName(),
+          lease.parts().get(0).lockName(), // The name of a multi-lock can fill a log.
           engine.backend.description(),
           BackendException.transientFailure("the new lease time was not confirmed in time", e));
     }
