@@ -52,7 +52,7 @@ final class LeaseGuard implements CallerListener.Guard {
     this.holds = holds;
     for (Lease part : lease.parts()) {
       LeaseHandle handle = (LeaseHandle) part;
-      handle.bindToCurrentThread();
+      handle.bind();
       parts.add(new WeakReference<>(handle));
     }
   }
