@@ -17,11 +17,11 @@ class ComparisonTest {
 
   @Test
   void readme_hasTheMeasuredTimesOfAFreeLock() {
-    String feature = "mutex, free";
+    String feature = "mutex, 32 threads, a lock each";
 
     assertThat(README.text())
         .contains(
-            "takes %s µs, compared with %s µs for Redisson, %s µs for Spring Integration and %s µs for ShedLock"
+            "every %s µs, compared with %s µs for Redisson, %s µs for Spring Integration and %s µs for ShedLock"
                 .formatted(
                     measured(feature, "Holdfast", LOOPBACK),
                     measured(feature, "Redisson", LOOPBACK),
