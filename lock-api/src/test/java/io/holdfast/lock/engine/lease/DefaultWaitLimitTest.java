@@ -156,6 +156,20 @@ class DefaultWaitLimitTest {
   }
 
   @Test
+  void outage_whoseFullQueueHasJustGranted_refusesNoCall() {
+    backend.inject(Fault.FAILS);
+    List<Acquisition> waiters = IntStream.range(0, 30).mapToObj(i -> request("o:" + i)).toList();
+    waiters.forEach(each -> each.outcome().thenRun(() -> backend.inject(Fault.FAILS)));
+    runtime.advance(SECOND);
+    backend.inject(Fault.NONE);
+
+    runtime.advance(SECOND.minusMillis(1));
+
+    assertThat(waiters).filteredOn(Acquisition::isDone).hasSize(1);
+    assertThat(request(HOT).isDone()).isFalse();
+  }
+
+  @Test
   void tryAcquire_thatIsRefused_throws() {
     stallAFullQueue();
 

@@ -18,6 +18,7 @@ import io.holdfast.lock.spring.entities.Model.Share;
 import io.holdfast.lock.spring.entities.Model.ShareId;
 import io.holdfast.lock.spring.entities.Model.Wallet;
 import io.holdfast.lock.spring.entities.WalletApplication.Way;
+import jakarta.persistence.FlushModeType;
 import java.sql.Blob;
 import java.sql.SQLException;
 import java.time.Instant;
@@ -537,6 +538,17 @@ abstract class FreshEntitiesContract extends DepositContract {
         });
 
     assertThat(this.<String>stored(wallet -> wallet.note)).isNull();
+  }
+
+  @Test
+  void flushMode_isTheSameAfterTheComparison() throws Exception {
+    inRequest(
+        () -> {
+          wallet().note = "mine";
+          locked.withoutTransaction(() -> {});
+
+          assertThat(entities.getFlushMode()).isEqualTo(FlushModeType.AUTO);
+        });
   }
 
   @Test
