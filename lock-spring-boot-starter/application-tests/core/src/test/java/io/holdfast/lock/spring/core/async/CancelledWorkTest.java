@@ -43,6 +43,11 @@ class CancelledWorkTest extends LockFixture {
       return method.get();
     }
 
+    @DistributedLock(name = "account", key = "#{#id}", allowInTransaction = true)
+    public Mono<String> permitted(int id, Supplier<Mono<String>> method) {
+      return method.get();
+    }
+
     @DistributedLock(name = "account", key = "#{#id}")
     public Flux<Integer> endless(int id) {
       return Flux.generate(sink -> sink.next(id));
@@ -257,7 +262,7 @@ class CancelledWorkTest extends LockFixture {
     assertReleasedAfterTheLimit(
         bean ->
             TransactionalOperator.create(database)
-                .transactional(bean.mono(1, () -> inNew(database, Mono.just("done")))));
+                .transactional(bean.permitted(1, () -> inNew(database, Mono.just("done")))));
   }
 
   private void assertReleasedAfterTheLimit(Function<Work, Mono<String>> call) {
@@ -265,7 +270,9 @@ class CancelledWorkTest extends LockFixture {
         .withPropertyValues("holdfast.lock.lease-time=30s")
         .run(
             context -> {
-              Disposable subscription = call.apply(context.getBean(Work.class)).subscribe();
+              Disposable subscription =
+                  call.apply(context.getBean(Work.class))
+                      .subscribe(null, started::completeExceptionally);
               started.join();
               subscription.dispose();
 
