@@ -756,6 +756,21 @@ class WaitLimitTest {
     }
 
     @Test
+    void multiLockWithoutAPlace_inAnOutage_failsAfterOneTimeout() {
+      SlowBackend server = new SlowBackend(runtime, store);
+      LockClient full = limited(server.backend(), 1);
+      takeAllPlaces(full, 1);
+      server.isSilent = name -> true;
+      CompletableFuture<Lease> both = call(full.multiLock(List.of("a", "b")));
+
+      runtime.advance(server.requestTimeout.plus(MOMENT));
+
+      assertThat(failureOf(both))
+          .isInstanceOf(LockUnavailableException.class)
+          .hasMessageContaining("was not retried");
+    }
+
+    @Test
     void multiLockWithoutAPlace_releasesItsFreeParts() {
       hold(other.lock("b"));
       takeAllPlaces(small, 1);

@@ -32,6 +32,9 @@ class MultiLockRequestsTest {
   private static final LockOptions FOR_AN_HOUR =
       LockOptions.builder().leaseTime(Duration.ofHours(1)).build();
 
+  private static final LockOptions ONLY_RETRYING =
+      waiting(Duration.ZERO).toBuilder().retryTime(Duration.ofSeconds(10)).build();
+
   private final EngineFixture fixture = new EngineFixture();
 
   private static String name(int index) {
@@ -196,8 +199,7 @@ class MultiLockRequestsTest {
   @Test
   void callWithOnlyARetryTime_retriesALaterMutex() {
     fixture.backend.inject(Fault.DELAYS_REPLY);
-    CompletableFuture<Lease> call =
-        call(3, waiting(Duration.ZERO).toBuilder().retryTime(Duration.ofSeconds(5)).build());
+    CompletableFuture<Lease> call = call(3, ONLY_RETRYING);
     fixture.backend.inject(Fault.FAILS);
     fixture.backend.sendDelayedReplies();
     fixture.backend.inject(Fault.NONE);
@@ -205,6 +207,39 @@ class MultiLockRequestsTest {
     fixture.runtime.advance(Duration.ofSeconds(1));
 
     assertThat(fixture.runtime.granted(call).isHeld()).isTrue();
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {500, 1_500, 3_000})
+  void callWithOnlyARetryTime_isNotRefusedBecauseOfItsOwnLostGrants(int outageMillis) {
+    SlowBackend server = new SlowBackend(fixture.runtime, fixture.store);
+    LockClient client = DefaultLockClient.create(server.backend(), FOR_AN_HOUR, fixture.runtime);
+    CompletableFuture<Lease> call = call(client, 3, ONLY_RETRYING);
+    server.timePerRequest = server.requestTimeout.plusMillis(1);
+    fixture.runtime.advance(Duration.ofMillis(1));
+    assertThat(fixture.store.isHeld(name(2))).as("granted, but the reply is lost").isTrue();
+    server.isSilent = name -> true;
+    fixture.runtime.advance(Duration.ofMillis(outageMillis));
+    server.timePerRequest = Duration.ofMillis(1);
+    server.isSilent = name -> false;
+
+    fixture.runtime.advance(Duration.ofSeconds(5));
+
+    assertThat(fixture.runtime.granted(call).isHeld()).isTrue();
+  }
+
+  @Test
+  void callWithOnlyARetryTime_thatIsRefused_doesNotRetryTheLaterMutexes() {
+    holdByOther(1);
+    SlowBackend server = new SlowBackend(fixture.runtime, fixture.store);
+    server.isSilent = name(2)::equals;
+    LockClient client = DefaultLockClient.create(server.backend(), FOR_AN_HOUR, fixture.runtime);
+    CompletableFuture<Lease> call = call(client, 3, ONLY_RETRYING);
+
+    fixture.runtime.advance(Duration.ofSeconds(5));
+
+    assertThat(failureOf(call)).isInstanceOf(LockTimeoutException.class);
+    assertThat(server.requests("acquire")).isEqualTo(3);
   }
 
   @Test
