@@ -243,6 +243,19 @@ class MultiLockRequestsTest {
   }
 
   @Test
+  void mutexesOnASilentMaster_delayNoSingleLockOnAnotherMaster() {
+    SlowBackend server = new SlowBackend(fixture.runtime, fixture.store);
+    server.isSilent = name -> name.startsWith("key:");
+    LockClient client = DefaultLockClient.create(server.backend(), FOR_AN_HOUR, fixture.runtime);
+    assertThat(call(client, 1_000, FOR_AN_HOUR)).isNotDone();
+
+    CompletableFuture<Lease> single = client.lock("x").acquireAsync().toCompletableFuture();
+    fixture.runtime.advance(server.timePerRequest);
+
+    assertThat(single).isCompleted();
+  }
+
+  @Test
   void silentBackend_costsOneTimeout() {
     SlowBackend server = new SlowBackend(fixture.runtime, fixture.store);
     server.isSilent = name -> true;
