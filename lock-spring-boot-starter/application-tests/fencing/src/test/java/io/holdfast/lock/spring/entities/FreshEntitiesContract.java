@@ -19,6 +19,7 @@ import io.holdfast.lock.spring.entities.Model.ShareId;
 import io.holdfast.lock.spring.entities.Model.Wallet;
 import io.holdfast.lock.spring.entities.WalletApplication.Way;
 import jakarta.persistence.FlushModeType;
+import java.math.BigDecimal;
 import java.sql.Blob;
 import java.sql.SQLException;
 import java.time.Instant;
@@ -570,6 +571,7 @@ abstract class FreshEntitiesContract extends DepositContract {
           transaction.executeWithoutResult(
               status -> {
                 wallet().changed = Instant.ofEpochSecond(1_700_000_000, 123_456_789);
+                wallet().fee = new BigDecimal("11.8881");
                 wallet().balance = 3;
               });
           wallet().note = "mine";
@@ -595,6 +597,19 @@ abstract class FreshEntitiesContract extends DepositContract {
 
     assertThat(locks.admin().localLeases()).isEmpty();
     assertThat(stored(Wallet::balance)).isOne();
+  }
+
+  @Test
+  void unsavedChange_toARowThatHasChangedByACent_refusesTheCall() throws Exception {
+    meanwhile(wallet -> wallet.fee = new BigDecimal("11.89"));
+
+    inRequest(
+        () -> {
+          wallet().note = "mine";
+          meanwhile(wallet -> wallet.fee = new BigDecimal("11.90"));
+
+          assertThatIllegalStateException().isThrownBy(() -> locked.run(() -> {}));
+        });
   }
 
   @Test

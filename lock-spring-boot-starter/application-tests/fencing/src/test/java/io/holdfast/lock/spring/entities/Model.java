@@ -26,6 +26,7 @@ import jakarta.persistence.PostLoad;
 import jakarta.persistence.Transient;
 import jakarta.persistence.Version;
 import java.io.Serializable;
+import java.math.BigDecimal;
 import java.sql.Blob;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -63,6 +64,7 @@ final class Model {
     int balance;
     String note;
     Instant changed;
+    BigDecimal fee;
     @Embedded Address address;
 
     @Convert(converter = LimitConverter.class)
