@@ -83,6 +83,21 @@ final class QuorumStartup {
     warmUp();
   }
 
+  /** Runs an action when a quorum has been identified, unless a node has been refused by then. */
+  void whenIdentified(Runnable action) {
+    AtomicInteger missing = new AtomicInteger(quorum.size());
+    for (CompletionStage<Void> check : backend.firstChecks()) {
+      check.thenRun(
+          () -> {
+            if (missing.decrementAndGet() == 0
+                && backend.status().nodes().stream()
+                    .noneMatch(node -> node.state() == NodeStatus.State.REFUSED)) {
+              action.run();
+            }
+          });
+    }
+  }
+
   /** Ends the wait with an exception, because the timers of a closed client no longer fire. */
   void cancel() {
     cancelled.complete(null);

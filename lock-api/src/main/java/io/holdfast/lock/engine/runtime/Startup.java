@@ -17,16 +17,25 @@ public final class Startup {
   /** Completes with the failure, or with null. */
   private final CompletableFuture<@Nullable Throwable> outcome = new CompletableFuture<>();
 
+  private final boolean failFast;
   private final BooleanSupplier isApplicationRunning;
 
-  /** Creates a start that has not ended yet. */
-  public Startup(BooleanSupplier isApplicationRunning) {
+  /** Overrides a failure, because the application may need longer to start than Redis. */
+  private volatile boolean hasSucceeded;
+
+  /**
+   * Creates a start that has not ended yet.
+   *
+   * @param failFast true if the application cannot start without a connection
+   */
+  public Startup(boolean failFast, BooleanSupplier isApplicationRunning) {
+    this.failFast = failFast;
     this.isApplicationRunning = isApplicationRunning;
   }
 
   /** Returns the start of a client whose builder has waited for the connection. */
   public static Startup ended() {
-    Startup startup = new Startup(() -> true);
+    Startup startup = new Startup(/* failFast= */ true, () -> true);
     startup.succeed();
     return startup;
   }
@@ -36,8 +45,17 @@ public final class Startup {
     return isApplicationRunning.getAsBoolean();
   }
 
-  /** Ends the start, unless it has ended. */
+  /**
+   * Returns whether the application is still starting, and will fail for lack of a connection. A
+   * call must then not wait for Redis, because it may run in a constructor and block that failure.
+   */
+  public boolean isFailing() {
+    return !hasSucceeded && failFast && outcome.isDone() && !isApplicationRunning();
+  }
+
+  /** Ends the start, and replaces an earlier failure. */
   public void succeed() {
+    hasSucceeded = true;
     outcome.complete(null);
   }
 
@@ -75,7 +93,7 @@ public final class Startup {
     if (!outcome.isDone()) {
       throw BackendException.transientFailure("interrupted while connecting", null);
     }
-    Throwable failure = outcome.join();
+    Throwable failure = hasSucceeded ? null : outcome.join();
     if (failure instanceof RuntimeException unchecked) {
       throw unchecked;
     }

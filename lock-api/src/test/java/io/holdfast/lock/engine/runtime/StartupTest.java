@@ -8,15 +8,31 @@ import org.junit.jupiter.api.Test;
 
 class StartupTest {
 
-  private final Startup startup = new Startup(() -> true);
+  private final Startup startup = new Startup(/* failFast= */ true, () -> false);
 
   @Test
-  void requireSuccess_afterAFailureAndALaterConnection_throwsTheFailure() {
-    BackendException failure = BackendException.permanentFailure("wrong password", null);
+  void succeed_afterAFailure_replacesIt() {
+    BackendException failure = BackendException.permanentFailure("connection refused", null);
     startup.fail(failure);
+    assertThatThrownBy(startup::requireSuccess).isSameAs(failure);
+    assertThat(startup.isFailing()).isTrue();
+
     startup.succeed();
 
-    assertThatThrownBy(startup::requireSuccess).isSameAs(failure);
+    startup.requireSuccess();
+    assertThat(startup.isFailing()).isFalse();
+  }
+
+  @Test
+  void isFailing_ifTheApplicationDoesNotNeedTheConnectionToStart_isFalse() {
+    Startup optional = new Startup(/* failFast= */ false, () -> false);
+    Startup lazy = new Startup(/* failFast= */ true, () -> true);
+
+    optional.fail(BackendException.permanentFailure("connection refused", null));
+    lazy.fail(BackendException.permanentFailure("connection refused", null));
+
+    assertThat(optional.isFailing()).isFalse();
+    assertThat(lazy.isFailing()).isFalse();
   }
 
   @Test

@@ -2,6 +2,7 @@ package io.holdfast.lock.spring.core.lifecycle;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.holdfast.lock.redlock.RedLockClient;
 import io.holdfast.lock.spring.DistributedJob;
 import io.holdfast.lock.spring.DistributedLock;
 import io.holdfast.lock.spring.core.LockFixture;
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
@@ -97,6 +99,38 @@ class StartWithoutQuorumTest {
         .run(context -> assertThat(context).hasNotFailed());
 
     assertThat(output.getAll()).containsOnlyOnce(WARNING);
+  }
+
+  @Test
+  void start_ifTheQuorumAppearsLateButBeforeTheBeansAreCreated_succeeds() {
+    withoutQuorum("holdfast.lock.redlock.connect-timeout=300ms")
+        .withBean(SlowBean.class)
+        .withBean(Runnable.class, () -> this::startMasters)
+        .run(context -> assertThat(context).hasNotFailed());
+  }
+
+  /** Is created for longer than the masters need to appear. */
+  static class SlowBean {
+
+    SlowBean(RedLockClient client, Runnable startMasters) {
+      assertThat(client.status().isServing()).isFalse(); // Waits for the connect timeout.
+      startMasters.run();
+      Awaitility.await().until(() -> client.status().voting() == 3);
+    }
+  }
+
+  /** Spring Boot's aspects use such proxies. */
+  @Test
+  void client_canBeProxiedByItsClass() {
+    startMasters();
+    withoutQuorum()
+        .run(
+            context -> {
+              ProxyFactory proxies = new ProxyFactory(context.getBean(RedLockClient.class));
+              proxies.setProxyTargetClass(true);
+
+              assertThat(((RedLockClient) proxies.getProxy()).status().quorum()).isEqualTo(2);
+            });
   }
 
   @Test

@@ -13,6 +13,7 @@ import io.holdfast.server.embedded.InMemoryRedis;
 import io.holdfast.server.testing.FreePort;
 import io.lettuce.core.AbstractRedisClient;
 import io.lettuce.core.resource.ClientResources;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -20,10 +21,15 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.springframework.boot.LazyInitializationBeanFactoryPostProcessor;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.test.system.CapturedOutput;
@@ -31,6 +37,7 @@ import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.LifecycleProcessor;
 import org.springframework.context.support.DefaultLifecycleProcessor;
+import org.springframework.context.support.GenericApplicationContext;
 import org.springframework.data.redis.connection.lettuce.LettuceConnectionFactory;
 import org.springframework.test.util.ReflectionTestUtils;
 
@@ -93,6 +100,87 @@ class StartWithoutRedisTest extends LockFixture {
   void start_afterTheConnectTimeout_fails() {
     withoutRedis("holdfast.lock.redis.connect-timeout=300ms")
         .run(context -> assertThat(context).getFailure().hasStackTraceContaining(":" + port));
+  }
+
+  @Test
+  void start_ifRedisAppearsLateButBeforeTheBeansAreCreated_succeeds() {
+    List<InMemoryRedis> late = new ArrayList<>();
+    Function<LockClient, DistributedLock> slowBean =
+        client -> {
+          DistributedLock lock = client.lock("late"); // Waits for the connect timeout.
+          late.add(InMemoryRedis.builder().port(port).start());
+          Awaitility.await().ignoreExceptions().until(() -> client.admin().inspect("late") != null);
+          return lock;
+        };
+
+    try {
+      withBeanThatUses(slowBean).run(context -> assertThat(context).hasNotFailed());
+    } finally {
+      late.forEach(InMemoryRedis::close);
+    }
+  }
+
+  private ApplicationContextRunner withBeanThatUses(Function<LockClient, ?> constructor) {
+    return withoutRedis("holdfast.lock.redis.connect-timeout=2s", "holdfast.lock.wait-time=1h")
+        .withInitializer(
+            context ->
+                ((GenericApplicationContext) context)
+                    .registerBean(
+                        "user",
+                        Object.class,
+                        () -> constructor.apply(context.getBean(LockClient.class))));
+  }
+
+  /** Waits for Redis in a constructor. */
+  enum EarlyWait {
+    LOCK,
+    MULTI_LOCK,
+    LATCH;
+
+    boolean on(LockClient client) {
+      try {
+        switch (this) {
+          case LOCK -> client.lock("early").asLock().lockInterruptibly();
+          case MULTI_LOCK -> client.multiLock(List.of("a", "b")).acquire().close();
+          case LATCH -> {
+            return client.latch("early", 1).await(Duration.ofHours(1));
+          }
+        }
+        return true;
+      } catch (InterruptedException e) {
+        throw new AssertionError(e);
+      }
+    }
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  @Timeout(20)
+  void start_ifAConstructorWaitsForRedis_failsAfterTheConnectTimeout(EarlyWait wait) {
+    withBeanThatUses(wait::on)
+        .run(
+            context ->
+                assertThat(context)
+                    .getFailure()
+                    .hasCauseInstanceOf(LockUnavailableException.class));
+  }
+
+  @Test
+  @ExtendWith(OutputCaptureExtension.class)
+  void lazyClient_withAWrongPassword_logsTheReason(CapturedOutput output) {
+    bare()
+        .withPropertyValues(
+            "holdfast.lock.redis.uri=redis://nobody:wrong@127.0.0.1:" + redis().port())
+        .withInitializer(
+            context ->
+                context.addBeanFactoryPostProcessor(
+                    new LazyInitializationBeanFactoryPostProcessor()))
+        .run(
+            context -> {
+              DistributedLock unused = context.getBean(LockClient.class).lock("lazy");
+
+              assertThat(output).contains("cannot connect to Redis yet", "WRONGPASS");
+            });
   }
 
   @Test
