@@ -206,7 +206,7 @@ final class SessionRefresh {
     existing.forEach(entity -> entity.notifyIfUpdated(session));
     if (!deleted.isEmpty()) {
       requireNoReferenceTo(deleted, values);
-      deleted.forEach(entity -> entity.detach(session, values));
+      DetachedEntities.detach(session, values, deleted);
     }
   }
 

@@ -397,6 +397,73 @@ abstract class FreshEntitiesContract extends DepositContract {
   }
 
   @Test
+  void deletedRow_whoseEntityIsChangedUnderTheLock_failsTheCommit() throws Exception {
+    inRequest(
+        () -> {
+          Wallet early = wallet();
+          meanwhile(wallet -> entities.remove(wallet));
+
+          assertThatThrownBy(() -> locked.run(() -> early.balance++))
+              .isInstanceOf(OptimisticLockingFailureException.class)
+              .hasMessageContainingAll("Wallet#1", "Load the entity under the lock");
+          locked.run(() -> entities.find(Person.class, 2).name = "after the failure");
+        });
+  }
+
+  @Test
+  void deletedRow_whoseEntityIsChangedInARolledBackTransaction_failsNoLaterCommit()
+      throws Exception {
+    inRequest(
+        () -> {
+          Wallet early = wallet();
+          meanwhile(wallet -> entities.remove(wallet));
+          Runnable failing =
+              () -> {
+                early.balance++;
+                throw new ArithmeticException();
+              };
+          assertThatThrownBy(() -> locked.run(failing)).isInstanceOf(ArithmeticException.class);
+
+          locked.run(() -> entities.find(Person.class, 2).name = "later");
+        });
+
+    assertThat(entities.find(Person.class, 2).name).isEqualTo("later");
+  }
+
+  /** Row-level security can hide a row from the comparison, and show it to the transaction. */
+  private Person personThatTheComparisonHasMissed() {
+    Person early = entities.find(Person.class, 2);
+    meanwhile(() -> jdbc.update("UPDATE person SET hidden = 1 WHERE id = 2"));
+    locked.withoutTransaction(() -> {});
+    meanwhile(() -> jdbc.update("UPDATE person SET hidden = 0 WHERE id = 2"));
+    return early;
+  }
+
+  @Test
+  void missedRow_whoseEntityIsChangedAndMerged_isSaved() throws Exception {
+    inRequest(
+        () -> {
+          Person early = personThatTheComparisonHasMissed();
+          early.name = "mine";
+          locked.run(() -> entities.merge(early));
+        });
+
+    assertThat(entities.find(Person.class, 2).name).isEqualTo("mine");
+  }
+
+  @Test
+  void missedRow_whoseEarlierEntityIsChangedBesideANewOne_failsTheCommit() throws Exception {
+    inRequest(
+        () -> {
+          Person early = personThatTheComparisonHasMissed();
+          early.name = "mine";
+
+          assertThatThrownBy(() -> locked.run(() -> entities.find(Person.class, 2)))
+              .isInstanceOf(OptimisticLockingFailureException.class);
+        });
+  }
+
+  @Test
   void deletedRow_canBeInsertedAgain() throws Exception {
     inRequest(
         () -> {
