@@ -47,7 +47,7 @@ final class InstanceFixture {
     PLAIN,
     BOOT,
     /** Unsafe: frees the lock while a request runs. */
-    HOOK_THAT_CLOSES,
+    HOOK_THAT_FORCES,
     /** Unsafe: releases the term before the work has stopped. */
     BOOT_WITH_CAMPAIGN
   }
@@ -58,7 +58,7 @@ final class InstanceFixture {
   public static void main(String[] args) throws IOException {
     Kind kind = Kind.valueOf(args[0]);
     Callable<?> request =
-        kind == Kind.PLAIN || kind == Kind.HOOK_THAT_CLOSES
+        kind == Kind.PLAIN || kind == Kind.HOOK_THAT_FORCES
             ? plain(kind, args[1])
             : boot(kind, args[1]);
     for (int i = 0; i < 2; i++) {
@@ -76,12 +76,14 @@ final class InstanceFixture {
             .requestTimeout(BUSY)
             .connectTimeout(BUSY)
             .connect();
-    if (kind == Kind.PLAIN) {
-      Runtime.getRuntime()
-          .addShutdownHook(new Thread(() -> locks.shutdown(Duration.ofSeconds(20))));
-    } else {
-      Runtime.getRuntime().addShutdownHook(new Thread(locks::close));
-    }
+    Runnable stop =
+        () -> {
+          if (kind == Kind.HOOK_THAT_FORCES) {
+            locks.admin().forceRelease("counter");
+          }
+          locks.shutdown(Duration.ofSeconds(20));
+        };
+    Runtime.getRuntime().addShutdownHook(new Thread(stop));
     new Leadership().polling(locks, new SlowPoller());
     return () -> locks.lock("counter").callWithLease(lease -> new Counter().increment());
   }

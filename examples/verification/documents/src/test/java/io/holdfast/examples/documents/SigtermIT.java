@@ -59,7 +59,7 @@ class SigtermIT {
 
   @Tag("slow")
   @ParameterizedTest
-  @CsvSource({"HOOK_THAT_CLOSES, second holder", "BOOT_WITH_CAMPAIGN, second leader"})
+  @CsvSource({"HOOK_THAT_FORCES, second holder", "BOOT_WITH_CAMPAIGN, second leader"})
   void unsafeProgram_isFound(Kind kind, String finding) throws Exception {
     start(kind);
     for (int i = 0; i < 50 && !events().contains(finding); i++) {
@@ -93,7 +93,7 @@ class SigtermIT {
     assertThat(events()).noneMatch(event -> event.startsWith("second"));
     assertThat(events().stream().filter(event -> event.startsWith("incremented")).count())
         .isEqualTo(Files.size(folder.resolve("counter")));
-    assertThat(output()).doesNotContain("close() frees", "They are not released");
+    assertThat(output()).doesNotContain("They are not released");
   }
 
   /** Stops the leader in three of four cases. The other process must get both locks afterwards. */
