@@ -65,7 +65,10 @@ public abstract class CapacityChangeContract extends SemaphoreKit {
   @Test
   void requestAboveTheCapacity_blocksNoOtherAndIsGrantedOnceItFits() throws Exception {
     DistributedSemaphore semaphore = semaphoreOfAnotherClient(3);
-    semaphore.changeCapacity(1);
+    do { // A failover can undo the change, until replicas have acknowledged a later grant.
+      semaphore.changeCapacity(1);
+      semaphore.permit().acquire().release();
+    } while (semaphore.capacity() != 1);
     CompletableFuture<Lease> tooMany = semaphore.permits(3).acquireAsync().toCompletableFuture();
 
     try (Lease one = semaphoreOfAnotherClient(3).permit().tryAcquire(SOON).orElseThrow()) {
