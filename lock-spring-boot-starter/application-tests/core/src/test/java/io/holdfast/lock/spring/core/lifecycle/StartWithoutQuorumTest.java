@@ -105,16 +105,16 @@ class StartWithoutQuorumTest {
   void start_ifTheQuorumAppearsLateButBeforeTheBeansAreCreated_succeeds() {
     withoutQuorum("holdfast.lock.redlock.connect-timeout=300ms")
         .withBean(SlowBean.class)
-        .withBean(Runnable.class, () -> this::startMasters)
+        .withBean(StartWithoutQuorumTest.class, () -> this)
         .run(context -> assertThat(context).hasNotFailed());
   }
 
   /** Is created for longer than the masters need to appear. */
   static class SlowBean {
 
-    SlowBean(RedLockClient client, Runnable startMasters) {
+    SlowBean(RedLockClient client, StartWithoutQuorumTest test) {
       assertThat(client.status().isServing()).isFalse(); // Waits for the connect timeout.
-      startMasters.run();
+      test.startMasters();
       Awaitility.await().until(() -> client.status().voting() == 3);
     }
   }

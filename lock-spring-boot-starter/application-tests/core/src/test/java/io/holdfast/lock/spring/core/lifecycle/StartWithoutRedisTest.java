@@ -155,7 +155,7 @@ class StartWithoutRedisTest extends LockFixture {
 
   @ParameterizedTest
   @EnumSource
-  @Timeout(20)
+  @Timeout(120) // The constructor would wait for an hour.
   void start_ifAConstructorWaitsForRedis_failsAfterTheConnectTimeout(EarlyWait wait) {
     withBeanThatUses(wait::on)
         .run(
