@@ -76,14 +76,17 @@ final class InstanceFixture {
             .requestTimeout(BUSY)
             .connectTimeout(BUSY)
             .connect();
-    Runnable stop =
-        () -> {
-          if (kind == Kind.HOOK_THAT_FORCES) {
+    if (kind == Kind.PLAIN) {
+      Runtime.getRuntime()
+          .addShutdownHook(new Thread(() -> locks.shutdown(Duration.ofSeconds(20))));
+    } else {
+      Runnable stop =
+          () -> {
             locks.admin().forceRelease("counter");
-          }
-          locks.shutdown(Duration.ofSeconds(20));
-        };
-    Runtime.getRuntime().addShutdownHook(new Thread(stop));
+            locks.shutdown(Duration.ofSeconds(20));
+          };
+      Runtime.getRuntime().addShutdownHook(new Thread(stop));
+    }
     new Leadership().polling(locks, new SlowPoller());
     return () -> locks.lock("counter").callWithLease(lease -> new Counter().increment());
   }
