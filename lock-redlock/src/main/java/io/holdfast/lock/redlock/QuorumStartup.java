@@ -83,7 +83,7 @@ final class QuorumStartup {
     warmUp();
   }
 
-  /** Runs an action when a quorum has been identified, unless a node has been refused by then. */
+  /** Runs an action when a quorum has been identified, if no node is refused at that time. */
   void whenIdentified(Runnable action) {
     AtomicInteger missing = new AtomicInteger(quorum.size());
     for (CompletionStage<Void> check : backend.firstChecks()) {

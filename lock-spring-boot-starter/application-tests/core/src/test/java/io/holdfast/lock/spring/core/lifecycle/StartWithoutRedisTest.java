@@ -170,7 +170,7 @@ class StartWithoutRedisTest extends LockFixture {
   void lazyClient_withAWrongPassword_logsTheReason(CapturedOutput output) {
     bare()
         .withPropertyValues(
-            "holdfast.lock.redis.uri=redis://nobody:wrong@127.0.0.1:" + redis().port())
+            "holdfast.lock.redis.uri=redis://unknown:wrong@127.0.0.1:" + redis().port())
         .withInitializer(
             context ->
                 context.addBeanFactoryPostProcessor(
