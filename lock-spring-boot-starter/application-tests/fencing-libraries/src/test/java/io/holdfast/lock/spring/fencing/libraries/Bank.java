@@ -5,6 +5,7 @@ import io.holdfast.lock.spring.DistributedLock;
 import io.holdfast.lock.spring.autoconfigure.LockAnnotationAutoConfiguration;
 import io.holdfast.lock.spring.autoconfigure.LockAutoConfiguration;
 import io.holdfast.lock.spring.fencing.FencingAutoConfiguration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import javax.sql.DataSource;
 import org.springframework.beans.factory.ObjectProvider;
@@ -76,6 +77,12 @@ public class Bank {
   @Transactional(propagation = Propagation.REQUIRES_NEW)
   @DistributedLock(name = "item", key = "#{#item}", fenced = true)
   public void inOwnTransaction(int item, Runnable work) {
+    work.run();
+  }
+
+  /** Runs the work under the locks of all items, without a transaction. */
+  @DistributedLock(name = "item", key = "#{#items}", fenced = true)
+  public void withItems(List<Integer> items, Runnable work) {
     work.run();
   }
 

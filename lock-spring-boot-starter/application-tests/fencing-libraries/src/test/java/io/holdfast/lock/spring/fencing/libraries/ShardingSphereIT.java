@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.holdfast.lock.fencing.MySqlServer;
 import io.holdfast.lock.fencing.StaleFencingTokenException;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.stream.IntStream;
 import javax.sql.DataSource;
 import org.apache.shardingsphere.driver.api.yaml.YamlShardingSphereDataSourceFactory;
 import org.junit.jupiter.api.DisplayName;
@@ -56,10 +58,7 @@ class ShardingSphereIT {
   @Test
   void fencedMethod_worksAndIsWarned(CapturedOutput output) throws Exception {
     try (MySqlServer server = MySqlServer.start()) {
-      String rules = RULES.formatted(server.createDatabase("even"), server.createDatabase("odd"));
-      DataSource sharded =
-          YamlShardingSphereDataSourceFactory.createDataSource(
-              rules.getBytes(StandardCharsets.UTF_8));
+      DataSource sharded = shard(server);
 
       Bank.application()
           .withBean(DataSource.class, () -> sharded)
@@ -75,5 +74,31 @@ class ShardingSphereIT {
                 assertThat(output).contains("Bank.locked is fenced, but uses ShardingSphere");
               });
     }
+  }
+
+  /** ShardingSphere parses each statement, and these are the longest. */
+  @Test
+  void fencedMethod_withManyKeys_works() throws Exception {
+    try (MySqlServer server = MySqlServer.start()) {
+      DataSource sharded = shard(server);
+      List<Integer> items = IntStream.range(0, 600).boxed().toList();
+
+      Bank.application()
+          .withBean(DataSource.class, () -> sharded)
+          .run(
+              context -> {
+                Bank bank = context.getBean(Bank.class);
+
+                bank.withItems(items, () -> bank.write(bank.read() + 10));
+
+                assertThat(bank.read()).isEqualTo(110);
+              });
+    }
+  }
+
+  private static DataSource shard(MySqlServer server) throws Exception {
+    String rules = RULES.formatted(server.createDatabase("even"), server.createDatabase("odd"));
+    return YamlShardingSphereDataSourceFactory.createDataSource(
+        rules.getBytes(StandardCharsets.UTF_8));
   }
 }
