@@ -9,6 +9,7 @@ import io.holdfast.lock.spi.TimeSource;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
@@ -61,10 +62,9 @@ final class QuorumStartup {
     }
     QuorumStatus status = backend.status();
     List<NodeStatus> nodes = status.nodes();
-    for (NodeStatus node : nodes) {
-      if (node.state() == NodeStatus.State.REFUSED) {
-        throw new IllegalArgumentException(node.detail());
-      }
+    Optional<NodeStatus> refused = firstRefused(status);
+    if (refused.isPresent()) {
+      throw new IllegalArgumentException(refused.get().detail());
     }
     if (outcome != Outcome.IDENTIFIED) {
       throw BackendException.permanentFailure(
@@ -85,17 +85,20 @@ final class QuorumStartup {
 
   /** Runs an action when a quorum has been identified, if no node is refused at that time. */
   void whenIdentified(Runnable action) {
-    AtomicInteger missing = new AtomicInteger(quorum.size());
-    for (CompletionStage<Void> check : backend.firstChecks()) {
-      check.thenRun(
-          () -> {
-            if (missing.decrementAndGet() == 0
-                && backend.status().nodes().stream()
-                    .noneMatch(node -> node.state() == NodeStatus.State.REFUSED)) {
-              action.run();
-            }
-          });
-    }
+    whenEnded(
+        backend.firstChecks(),
+        quorum.size(),
+        () -> {
+          if (firstRefused(backend.status()).isEmpty()) {
+            action.run();
+          }
+        });
+  }
+
+  private static Optional<NodeStatus> firstRefused(QuorumStatus status) {
+    return status.nodes().stream()
+        .filter(node -> node.state() == NodeStatus.State.REFUSED)
+        .findFirst();
   }
 
   /** Ends the wait with an exception, because the timers of a closed client no longer fire. */
@@ -162,10 +165,7 @@ final class QuorumStartup {
   private boolean await(List<? extends CompletionStage<?>> stages, int count, Duration timeout) {
     CompletableFuture<Boolean> isReached = new CompletableFuture<>();
     var unused = cancelled.thenRun(() -> isReached.cancel(false));
-    AtomicInteger missing = new AtomicInteger(count);
-    for (CompletionStage<?> stage : stages) {
-      stage.handle((result, failure) -> missing.decrementAndGet() == 0 && isReached.complete(true));
-    }
+    whenEnded(stages, count, () -> isReached.complete(true));
     TimeSource.Cancellable timer =
         context.timeouts().schedule(timeout, () -> isReached.complete(false));
     try {
@@ -177,6 +177,20 @@ final class QuorumStartup {
       throw new AssertionError("it completes with a value", e);
     } finally {
       timer.cancel();
+    }
+  }
+
+  /** Runs the action when that many of the stages have ended. */
+  private static void whenEnded(
+      List<? extends CompletionStage<?>> stages, int count, Runnable action) {
+    AtomicInteger missing = new AtomicInteger(count);
+    for (CompletionStage<?> stage : stages) {
+      stage.whenComplete(
+          (result, failure) -> {
+            if (missing.decrementAndGet() == 0) {
+              action.run();
+            }
+          });
     }
   }
 }
