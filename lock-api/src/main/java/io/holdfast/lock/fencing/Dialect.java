@@ -134,21 +134,6 @@ enum Dialect {
   }
 
   /**
-   * Returns the query for the resources and tokens of several rows. Its parameters are the
-   * resources. For a list of them, InnoDB would scan a small table, and so lock other rows too.
-   *
-   * @param lockClause {@link #rowLock}, or empty
-   */
-  String select(String table, int rows, String lockClause) {
-    String query = "SELECT %1$s, token FROM %2$s WHERE %1$s".formatted(resourceColumn(), table);
-    return this == MYSQL || this == MARIADB
-        ? String.join(
-            " UNION ALL ", Collections.nCopies(rows, "(%s = ?%s)".formatted(query, lockClause)))
-        : "%s IN (%s)%s"
-            .formatted(query, String.join(", ", Collections.nCopies(rows, "?")), lockClause);
-  }
-
-  /**
    * Returns the clause with which a query locks its row, shared if possible; empty if there is
    * none.
    */

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.condition.EnabledIf;
     disabledReason = "MariaDB is not installed")
 @Tag("ci")
 class MariaDbFencingGuardIT extends FencingGuardContract
-    implements CheckTimeoutContract, OldRowsContract {
+    implements CheckTimeoutContract, IndexHintContract, OldRowsContract {
 
   private static MariaDbServer server;
 

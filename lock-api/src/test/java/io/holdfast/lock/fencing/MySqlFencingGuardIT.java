@@ -24,7 +24,7 @@ import org.junit.jupiter.api.condition.EnabledIf;
     disabledReason = "MySQL is not installed")
 @Tag("ci")
 class MySqlFencingGuardIT extends FencingGuardContract
-    implements CheckTimeoutContract, OldRowsContract {
+    implements CheckTimeoutContract, IndexHintContract, OldRowsContract {
 
   private static MySqlServer server;
   private static String url;

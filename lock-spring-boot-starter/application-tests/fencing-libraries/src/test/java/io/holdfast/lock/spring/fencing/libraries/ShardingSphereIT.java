@@ -3,13 +3,19 @@ package io.holdfast.lock.spring.fencing.libraries;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.holdfast.lock.Lease;
+import io.holdfast.lock.fencing.FencingGuard;
+import io.holdfast.lock.fencing.Holders;
 import io.holdfast.lock.fencing.MySqlServer;
 import io.holdfast.lock.fencing.StaleFencingTokenException;
 import java.nio.charset.StandardCharsets;
+import java.sql.Connection;
+import java.sql.DriverManager;
 import java.util.List;
-import java.util.stream.IntStream;
 import javax.sql.DataSource;
 import org.apache.shardingsphere.driver.api.yaml.YamlShardingSphereDataSourceFactory;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -18,7 +24,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 
-/** The accounts are spread over two databases of a real MySQL server. */
+/** Two databases of a real MySQL server are the shards, or the primary and its replica. */
 @DisplayName("[mysql]")
 @Tag("ci")
 @EnabledIf(
@@ -27,7 +33,7 @@ import org.springframework.boot.test.system.OutputCaptureExtension;
 @ExtendWith(OutputCaptureExtension.class)
 class ShardingSphereIT {
 
-  private static final String RULES =
+  private static final String SHARDING =
       """
       dataSources:
         shard_0:
@@ -55,50 +61,88 @@ class ShardingSphereIT {
                 algorithm-expression: shard_${id %% 2}
       """;
 
+  private static final String READ_WRITE_SPLITTING =
+      """
+      databaseName: split
+      dataSources:
+        primary:
+          dataSourceClassName: com.zaxxer.hikari.HikariDataSource
+          jdbcUrl: %s
+          username: root
+        replica:
+          dataSourceClassName: com.zaxxer.hikari.HikariDataSource
+          jdbcUrl: %s
+          username: root
+      rules:
+        - !SINGLE
+          tables: ["*.*"]
+        - !READWRITE_SPLITTING
+          dataSourceGroups:
+            both:
+              writeDataSourceName: primary
+              readDataSourceNames: [replica]
+              transactionalReadQueryStrategy: DYNAMIC
+      """;
+
+  private static MySqlServer server;
+
+  @BeforeAll
+  static void start() {
+    server = MySqlServer.start();
+  }
+
+  @AfterAll
+  static void stop() {
+    server.close();
+  }
+
   @Test
   void fencedMethod_worksAndIsWarned(CapturedOutput output) throws Exception {
-    try (MySqlServer server = MySqlServer.start()) {
-      DataSource sharded = shard(server);
+    DataSource sharded =
+        open(SHARDING, server.createDatabase("even"), server.createDatabase("odd"));
 
-      Bank.application()
-          .withBean(DataSource.class, () -> sharded)
-          .run(
-              context -> {
-                Bank bank = context.getBean(Bank.class);
+    Bank.application()
+        .withBean(DataSource.class, () -> sharded)
+        .run(
+            context -> {
+              Bank bank = context.getBean(Bank.class);
 
-                bank.locked(() -> bank.write(bank.read() + 10));
-                assertThatThrownBy(() -> bank.locked(bank::addTooLate))
-                    .isInstanceOf(StaleFencingTokenException.class);
+              bank.withItems(List.of(1, 2), () -> bank.write(bank.read() + 10));
+              assertThatThrownBy(() -> bank.locked(bank::addTooLate))
+                  .isInstanceOf(StaleFencingTokenException.class);
 
-                assertThat(bank.read()).isEqualTo(111);
-                assertThat(output).contains("Bank.locked is fenced, but uses ShardingSphere");
-              });
-    }
+              assertThat(bank.read()).isEqualTo(111);
+              assertThat(output).contains("Bank.locked is fenced, but uses ShardingSphere");
+            });
   }
 
-  /** ShardingSphere parses each statement, and these are the longest. */
+  /** ShardingSphere sends a query to the replica unless it recognizes the locking clause. */
   @Test
-  void fencedMethod_withManyKeys_works() throws Exception {
-    try (MySqlServer server = MySqlServer.start()) {
-      DataSource sharded = shard(server);
-      List<Integer> items = IntStream.range(0, 600).boxed().toList();
+  void compare_ofSeveralKeys_findsAClaimThatTheReplicaLacks() throws Exception {
+    String primary = server.createDatabase("current");
+    String replica = server.createDatabase("lagging");
+    FencingGuard guard = FencingGuard.create();
+    try (Holders holders = new Holders();
+        Connection toPrimary = DriverManager.getConnection(primary);
+        Connection toReplica = DriverManager.getConnection(replica)) {
+      Lease older = holders.nextOfAll(List.of("item:1", "item:2"));
+      for (Connection database : List.of(toPrimary, toReplica)) {
+        guard.createTable(database);
+        guard.claim(database, older);
+      }
+      guard.claim(toPrimary, holders.next("item:2"));
 
-      Bank.application()
-          .withBean(DataSource.class, () -> sharded)
-          .run(
-              context -> {
-                Bank bank = context.getBean(Bank.class);
+      try (Connection split = open(READ_WRITE_SPLITTING, primary, replica).getConnection()) {
+        split.setAutoCommit(false);
 
-                bank.withItems(items, () -> bank.write(bank.read() + 10));
-
-                assertThat(bank.read()).isEqualTo(110);
-              });
+        assertThatThrownBy(() -> guard.compare(split, older))
+            .isInstanceOf(StaleFencingTokenException.class);
+      }
     }
   }
 
-  private static DataSource shard(MySqlServer server) throws Exception {
-    String rules = RULES.formatted(server.createDatabase("even"), server.createDatabase("odd"));
+  private static DataSource open(String rules, String firstUrl, String secondUrl) throws Exception {
     return YamlShardingSphereDataSourceFactory.createDataSource(
-        rules.getBytes(StandardCharsets.UTF_8));
+        rules.formatted(firstUrl, secondUrl).getBytes(StandardCharsets.UTF_8));
   }
 }
