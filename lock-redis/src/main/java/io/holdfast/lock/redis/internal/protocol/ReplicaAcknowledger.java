@@ -2,6 +2,7 @@ package io.holdfast.lock.redis.internal.protocol;
 
 import io.holdfast.lock.BackendException;
 import io.holdfast.lock.Guarantee;
+import io.holdfast.lock.engine.runtime.Stages;
 import io.holdfast.lock.redis.internal.script.MasterConnections;
 import io.holdfast.lock.redis.internal.script.RedisKeys;
 import io.holdfast.lock.redis.internal.script.ScriptArguments;
@@ -19,6 +20,7 @@ import java.util.Objects;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -75,7 +77,26 @@ public final class ReplicaAcknowledger implements AutoCloseable {
     return masters
         .of(keys.lock(key))
         .thenCompose(master -> queueOf(master).confirm(new PendingGrant(key)).done())
-        .thenApply(replicas -> grant.withGuarantee(new Guarantee.Replicas(replicas)));
+        .handle(
+            (replicas, failure) -> {
+              if (failure != null) {
+                throw new CompletionException(afterGrant(Stages.unwrap(failure)));
+              }
+              return grant.withGuarantee(new Guarantee.Replicas(replicas));
+            });
+  }
+
+  /**
+   * A failure after a grant is never "without effect", because the engine must release the lock.
+   */
+  private static Throwable afterGrant(Throwable failure) {
+    if (!(failure instanceof BackendException known) || !known.isWithoutEffect()) {
+      return failure;
+    }
+    String message = String.valueOf(known.getMessage());
+    return known.isRetryable()
+        ? BackendException.transientFailure(message, known.getCause())
+        : BackendException.permanentFailure(message, known.getCause());
   }
 
   /** Fails unless enough replicas have all earlier grants of the key's master. Writes nothing. */

@@ -168,6 +168,21 @@ class ReplicaAcknowledgerTest {
     assertThat(next).isCompleted();
   }
 
+  /** Otherwise the engine would not release the grant. */
+  @Test
+  void grant_whoseCheckIsRejected_failsAsARequestThatHasRun() {
+    master.scriptReply =
+        CompletableFuture.failedFuture(
+            BackendException.transientFailure("CLUSTERDOWN", null).withoutEffect());
+
+    CompletableFuture<AcquireReply> grant = grant("a");
+
+    assertRefused(grant, "CLUSTERDOWN");
+    assertThat(grant.handle((reply, failure) -> failure.getCause()).join())
+        .isInstanceOfSatisfying(
+            BackendException.class, failure -> assertThat(failure.isWithoutEffect()).isFalse());
+  }
+
   /** A script that the server does not know is sent again, and would then follow the WAIT. */
   @Test
   void wait_isSentOnlyAfterTheReplyToTheWrite() {
