@@ -1,5 +1,6 @@
 package io.holdfast.lock.redis.internal.protocol;
 
+import io.holdfast.lock.engine.runtime.Stages;
 import io.holdfast.lock.spi.LeaseKey;
 import io.holdfast.lock.spi.ReleaseReply;
 import io.holdfast.lock.spi.Renewal;
@@ -20,6 +21,9 @@ import org.jspecify.annotations.Nullable;
  * Repeats the most recent releases of this client after a failover. The old master may not have
  * replicated them, so the new one would keep the locks until their leases expire. In a planned
  * failover this affects every release between the promotion and the client's reconnect.
+ *
+ * <p>Each reconnect repeats them, also those that were repeated before: in a cluster, a change of
+ * another node can cause a repeat while the old master still replies.
  *
  * <p>A release with a delay is repeated with the rest of that delay, so it never frees a lock
  * early.
@@ -52,6 +56,10 @@ final class RecentReleases {
   private final AtomicReferenceArray<@Nullable Release> releases = new AtomicReferenceArray<>(KEPT);
   private final AtomicInteger next = new AtomicInteger();
   private final AtomicInteger reconnects = new AtomicInteger();
+
+  /** The reconnects whose repeat has not ended. The thread that raises it from zero begins one. */
+  private final AtomicInteger unserved = new AtomicInteger();
+
   private final TimeSource time;
   private final int batchSize;
   private final Function<List<LeaseKey>, List<CompletionStage<ReleaseReply>>> release;
@@ -85,57 +93,62 @@ final class RecentReleases {
     int before = reconnects.get();
     return reply -> {
       // Added first, so that a reconnect at this moment either repeats it or is noticed here.
-      add(new Release(key, time.nanoTime(), delay.toNanos()));
+      Release confirmed = new Release(key, time.nanoTime(), delay.toNanos());
+      releases.setRelease(next.getAndIncrement() & (KEPT - 1), confirmed);
       if (reconnects.get() != before) { // The reply can be that of the old master.
-        repeatAll();
+        var unused = send(List.of(confirmed), time.nanoTime());
       }
       return reply;
     };
   }
 
-  private void add(Release recent) {
-    releases.setRelease(next.getAndIncrement() & (KEPT - 1), recent);
-  }
-
-  /** Call after each reconnect. Releases that fail are kept for the next one. */
+  /**
+   * Call after each reconnect. The reconnects during one repeat share the next one, because a
+   * cluster has one for each master.
+   */
   void repeat() {
     reconnects.incrementAndGet();
-    repeatAll();
+    if (unserved.getAndIncrement() == 0) {
+      repeatAll();
+    }
   }
 
   private void repeatAll() {
+    int served = unserved.get();
     long now = time.nanoTime();
-    List<Release> recent =
-        IntStream.range(0, KEPT)
-            .mapToObj(i -> releases.getAndSet(i, null))
-            .filter(one -> one != null && one.isRecent(now))
-            .toList();
+    Stages.invoke(() -> send(recent(now), now))
+        .whenComplete(
+            (replies, failure) -> {
+              if (unserved.addAndGet(-served) > 0) {
+                repeatAll();
+              }
+            });
+  }
+
+  private List<Release> recent(long now) {
+    return IntStream.range(0, KEPT)
+        .mapToObj(releases::get)
+        .filter(one -> one != null && one.isRecent(now))
+        .toList();
+  }
+
+  /** Completes when each release has its reply, or has failed. */
+  private CompletionStage<Void> send(List<Release> repeated, long now) {
+    List<CompletionStage<?>> replies = new ArrayList<>();
     List<LeaseKey> due = new ArrayList<>();
-    for (Release one : recent) {
+    for (Release one : repeated) {
       long remaining = one.remainingNanos(now);
       if (remaining == 0) {
         due.add(one.key());
       } else {
         // Rounded up, because zero would not change the remaining time.
         Renewal rest = new Renewal(one.key(), Duration.ofMillis(1 + remaining / 1_000_000));
-        keepOnFailure(renew.apply(List.of(rest)), new Release(one.key(), now, remaining));
+        replies.add(renew.apply(List.of(rest)));
       }
     }
     for (int from = 0; from < due.size(); from += batchSize) {
-      List<LeaseKey> some = due.subList(from, Math.min(due.size(), from + batchSize));
-      List<CompletionStage<ReleaseReply>> replies = release.apply(some);
-      for (int i = 0; i < some.size(); i++) {
-        keepOnFailure(replies.get(i), new Release(some.get(i), now, 0));
-      }
+      replies.addAll(release.apply(due.subList(from, Math.min(due.size(), from + batchSize))));
     }
-  }
-
-  private void keepOnFailure(CompletionStage<?> request, Release repeated) {
-    request.whenComplete(
-        (reply, failure) -> {
-          if (failure != null) {
-            add(repeated);
-          }
-        });
+    return Stages.allOf(replies.stream());
   }
 }

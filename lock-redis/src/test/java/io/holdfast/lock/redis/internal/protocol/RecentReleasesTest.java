@@ -43,14 +43,29 @@ class RecentReleasesTest {
         .isEqualTo(ReleaseReply.RELEASED);
   }
 
+  /** A master that is cut off from its replicas can have confirmed the first repeat. */
   @Test
-  void repeat_afterConfirmedRelease_sendsItOnceAgain() {
+  void repeat_afterConfirmedRelease_sendsItAfterEachReconnect() {
     release();
 
     releases.repeat();
     releases.repeat();
 
-    assertThat(repeated).containsExactly(KEY);
+    assertThat(repeated).containsExactly(KEY, KEY);
+  }
+
+  @Test
+  void repeat_forManyReconnectsDuringARepeat_sendsTheReleaseOnceMore() {
+    release();
+    CompletableFuture<ReleaseReply> slow = new CompletableFuture<>();
+    reply = slow;
+    for (int master = 0; master < 100; master++) {
+      releases.repeat();
+    }
+
+    slow.complete(ReleaseReply.RELEASED);
+
+    assertThat(repeated).containsExactly(KEY, KEY);
   }
 
   @Test
