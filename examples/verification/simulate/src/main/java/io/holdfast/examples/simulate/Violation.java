@@ -23,7 +23,8 @@ record Violation(Invariant invariant, long atNanos, String detail) {
     NO_LATE_ANSWER,
     /**
      * No lock without a holder stays longer than its lease time. None is left behind at all if no
-     * message was lost, or on one server if all clients still run.
+     * message was lost, or on one server if all clients still run. But a closed client leaves the
+     * locks of its leases to expire.
      */
     NO_LOCK_LEFT,
     /** If only one master is faulty, no lease is lost and no acquisition fails. */

@@ -96,6 +96,11 @@ final class Worker {
     return Optional.ofNullable(lastGrant).filter(Judge.Grant::isBelieved);
   }
 
+  /** Returns whether it has a lease that it has not released yet. */
+  boolean isHolding() {
+    return holding > 0;
+  }
+
   /** Returns whether it neither holds nor waits for a lock. */
   boolean isIdle() {
     return waiting == 0 && holding == 0;
