@@ -59,6 +59,23 @@ class MySqlFencingGuardIT extends FencingGuardContract
     }
   }
 
+  @Test
+  void claim_withPrivilegesOnlyOnTheColumns_storesSeveralTokens() throws Exception {
+    FencingGuard guard = FencingGuard.create();
+    try (Holders holders = new Holders();
+        Connection connection = connect();
+        Statement sql = connection.createStatement()) {
+      sql.execute("CREATE USER narrow");
+      sql.execute(
+          "GRANT SELECT (resource, token), INSERT (resource, token), UPDATE (token)"
+              + " ON holdfast_fence TO narrow");
+
+      try (Connection narrow = DriverManager.getConnection(url.replace("=root", "=narrow"))) {
+        assertThat(guard.tryClaim(narrow, holders.nextOfAll(ITEMS))).isTrue();
+      }
+    }
+  }
+
   /** TiDB itself is not run: this shows only which lock the guard asks it for. */
   @Test
   void compare_onAServerThatCallsItselfTiDb_locksTheRowExclusively() throws Exception {

@@ -12,6 +12,7 @@ import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.util.List;
+import java.util.stream.IntStream;
 import javax.sql.DataSource;
 import org.apache.shardingsphere.driver.api.yaml.YamlShardingSphereDataSourceFactory;
 import org.junit.jupiter.api.AfterAll;
@@ -21,6 +22,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 
@@ -117,15 +120,17 @@ class ShardingSphereIT {
   }
 
   /** ShardingSphere sends a query to the replica unless it recognizes the locking clause. */
-  @Test
-  void compare_ofSeveralKeys_findsAClaimThatTheReplicaLacks() throws Exception {
+  @ParameterizedTest
+  @ValueSource(ints = {2, 20})
+  void compare_ofSeveralKeys_findsAClaimThatTheReplicaLacks(int keys) throws Exception {
     String primary = server.createDatabase("current");
     String replica = server.createDatabase("lagging");
     FencingGuard guard = FencingGuard.create();
     try (Holders holders = new Holders();
         Connection toPrimary = DriverManager.getConnection(primary);
         Connection toReplica = DriverManager.getConnection(replica)) {
-      Lease older = holders.nextOfAll(List.of("item:1", "item:2"));
+      Lease older =
+          holders.nextOfAll(IntStream.rangeClosed(1, keys).mapToObj(i -> "item:" + i).toList());
       for (Connection database : List.of(toPrimary, toReplica)) {
         guard.createTable(database);
         guard.claim(database, older);
