@@ -22,11 +22,16 @@ interface IndexHintContract {
 
   Connection connect() throws SQLException;
 
-  /** The same happens if the schemas of two tenants differ, and share their connections. */
+  /**
+   * The same happens if the schemas of two tenants differ, and share their connections. The comment
+   * misleads the lookup, as does a migration that ends just after it.
+   */
   @ParameterizedTest
   @ValueSource(
       strings = {
         "ALTER TABLE own_fence DROP PRIMARY KEY, ADD UNIQUE (resource)",
+        "ALTER TABLE own_fence DROP PRIMARY KEY, ADD UNIQUE (resource),"
+            + " COMMENT 'was PRIMARY KEY (resource)'",
         "ALTER TABLE own_fence DROP PRIMARY KEY, ADD UNIQUE (resource),"
             + " ADD resource_id BIGINT AUTO_INCREMENT PRIMARY KEY"
       })
@@ -61,7 +66,6 @@ interface IndexHintContract {
   @Test
   default void claim_rowByRow_doesNotWaitForAClaimedRowAfterAMissingOne() throws Exception {
     FencingGuard guard = createOwnTable();
-    execute("ALTER TABLE own_fence DROP PRIMARY KEY, ADD UNIQUE (resource)");
     try (Holders holders = new Holders();
         Connection connection = connect();
         Connection other = connect()) {

@@ -10,6 +10,7 @@ import java.sql.SQLException;
 import java.sql.SQLTimeoutException;
 import java.sql.Statement;
 import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DisplayName;
@@ -73,6 +74,23 @@ class MySqlFencingGuardIT extends FencingGuardContract
       try (Connection narrow = DriverManager.getConnection(url.replace("=root", "=narrow"))) {
         assertThat(guard.tryClaim(narrow, holders.nextOfAll(ITEMS))).isTrue();
       }
+    }
+  }
+
+  /** The server returns the second name as the first. */
+  @Test
+  void compare_withResultsInLatin1_findsANewerClaim() throws Exception {
+    FencingGuard guard = FencingGuard.create();
+    try (Holders holders = new Holders();
+        Connection connection =
+            DriverManager.getConnection(url + "&characterSetResults=ISO8859_1")) {
+      Lease older = holders.nextOfAll(List.of("a?", "a注", "b", "c"));
+      guard.claim(connection, older);
+      guard.claim(connection, holders.next("a?"));
+      connection.setAutoCommit(false);
+
+      assertThatThrownBy(() -> guard.compare(connection, older))
+          .isInstanceOf(StaleFencingTokenException.class);
     }
   }
 
