@@ -123,8 +123,8 @@ class ShardingSphereIT {
   @ParameterizedTest
   @ValueSource(ints = {2, 20})
   void compare_ofSeveralKeys_findsAClaimThatTheReplicaLacks(int keys) throws Exception {
-    String primary = server.createDatabase("current");
-    String replica = server.createDatabase("lagging");
+    String primary = server.createDatabase("current" + keys);
+    String replica = server.createDatabase("lagging" + keys);
     FencingGuard guard = FencingGuard.create();
     try (Holders holders = new Holders();
         Connection toPrimary = DriverManager.getConnection(primary);
