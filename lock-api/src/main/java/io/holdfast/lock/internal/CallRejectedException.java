@@ -4,8 +4,8 @@ import java.io.Serial;
 
 /**
  * The cause of a failed acquisition that this process has ended early for its own sake, in a
- * shutdown or by the default limit on waiters. The call might have got its lock, so an annotated
- * method must neither be skipped nor replaced by its fallback.
+ * shutdown, or by the default limit on waiters if the wait time is over ten seconds. The call might
+ * have got its lock, so an annotated method must neither be skipped nor replaced by its fallback.
  */
 public final class CallRejectedException extends IllegalStateException {
 

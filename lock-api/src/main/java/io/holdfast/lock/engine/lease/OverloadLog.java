@@ -27,9 +27,10 @@ final class OverloadLog {
     }
     long others = omittedRefusals.getAndSet(0);
     LOG.warn(
-        "A call for lock '{}' was refused without waiting, because {} and {}. This is logged at"
+        "A call for lock '{}' was refused {}, because {} and {}. This is logged at"
             + " most once a minute.{}",
         waiter.key.lockName(),
+        waiter.isEvicted() ? "before the end of its wait time" : "without waiting",
         waiter.hasTimedOut()
             ? "the lock is busy"
             : engine.backend.description() + " is unavailable",

@@ -1,11 +1,11 @@
 package io.holdfast.lock.spring.autoconfigure;
 
 import io.holdfast.lock.engine.DefaultLockClient;
-import java.util.Objects;
-import java.util.stream.Stream;
+import io.holdfast.lock.spring.internal.transaction.Getters;
+import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.config.BeanPostProcessor;
-import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.context.ApplicationContext;
+import org.springframework.context.Lifecycle;
 import org.springframework.web.context.request.RequestContextHolder;
 
 /**
@@ -14,10 +14,8 @@ import org.springframework.web.context.request.RequestContextHolder;
  */
 final class DefaultWaitLimitProcessor implements BeanPostProcessor {
 
-  /** The default of Tomcat and Jetty. */
-  private static final int USUAL_THREADS = 200;
-
   private final ApplicationContext context;
+  private volatile @Nullable ServerThreads ofRunningServer;
 
   DefaultWaitLimitProcessor(ApplicationContext context) {
     this.context = context;
@@ -32,8 +30,7 @@ final class DefaultWaitLimitProcessor implements BeanPostProcessor {
   @Override
   public Object postProcessBeforeInitialization(Object bean, String name) {
     if (bean instanceof DefaultLockClient client && hasServletContainer()) {
-      int places = Math.max(1, serverThreads() * 3 / 4);
-      client.locks().waitLimit().setDefault(places, Requests::isCurrent);
+      client.locks().waitLimit().setDefault(this::places, this::currentRequest);
     }
     return bean;
   }
@@ -43,24 +40,37 @@ final class DefaultWaitLimitProcessor implements BeanPostProcessor {
    * has moved the class.
    */
   private boolean hasServletContainer() {
-    return Stream.<Class<?>>iterate(context.getClass(), Objects::nonNull, Class::getSuperclass)
-        .anyMatch(type -> type.getSimpleName().equals("ServletWebServerApplicationContext"));
+    return ServerThreads.hasName(context, "ServletWebServerApplicationContext");
   }
 
-  private int serverThreads() {
-    Binder binder = Binder.get(context.getEnvironment());
-    return Stream.of("tomcat.threads.max", "jetty.threads.max", "undertow.threads.worker")
-        .map(property -> binder.bind("server." + property, Integer.class).orElseGet(() -> 0))
-        .filter(threads -> threads > 0)
-        .findFirst()
-        .orElse(USUAL_THREADS);
+  private int places() {
+    return (int) Math.max(1, serverThreads().max() * 3L / 4);
+  }
+
+  /** Returns null on a thread that no other request needs. */
+  private @Nullable Object currentRequest() {
+    Object request = Requests.current();
+    return request != null && serverThreads().limits(Thread.currentThread()) ? request : null;
+  }
+
+  /** The server starts after the client has been created, and has no threads until then. */
+  private ServerThreads serverThreads() {
+    ServerThreads threads = ofRunningServer;
+    if (threads == null) {
+      boolean isRunning = context instanceof Lifecycle lifecycle && lifecycle.isRunning();
+      threads = ServerThreads.of(Getters.get(context, "getWebServer"), context.getEnvironment());
+      if (isRunning) {
+        ofRunningServer = threads;
+      }
+    }
+    return threads;
   }
 
   /** Loaded only in a web application, because it needs Spring's web module. */
   private static final class Requests {
 
-    static boolean isCurrent() {
-      return RequestContextHolder.getRequestAttributes() != null;
+    static @Nullable Object current() {
+      return RequestContextHolder.getRequestAttributes();
     }
   }
 }

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.util.ReflectionUtils;
 
 /** Reads the state of libraries that the starter does not depend on. Thread-safe. */
-final class Getters {
+public final class Getters {
 
   /** Drivers have hundreds of methods, so a search for each call would be slow. */
   private static final ClassValue<Map<String, Optional<Method>>> METHODS =
@@ -23,7 +23,7 @@ final class Getters {
   private Getters() {}
 
   /** Calls each method on the previous result. Returns null if a method or a result is missing. */
-  static @Nullable Object get(@Nullable Object target, String... methods) {
+  public static @Nullable Object get(@Nullable Object target, String... methods) {
     Object value = target;
     for (String method : methods) {
       value = value == null ? null : call(value.getClass(), value, method);

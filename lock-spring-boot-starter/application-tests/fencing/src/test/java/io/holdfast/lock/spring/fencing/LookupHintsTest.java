@@ -94,11 +94,20 @@ class LookupHintsTest {
     // native image, where conditions are evaluated on the scheduler.
     Set<String> exempt =
         Set.of("adapt", "writeAsynchronously", "finalize", "determineTargetScheduler");
+    // Java 17 has no virtual threads, and this module has neither Jetty nor Undertow.
+    Set<String> absent =
+        Set.of(
+            "isVirtual",
+            "getThreadPool",
+            "getUndertow",
+            "getWorker",
+            "getMXBean",
+            "getMaxWorkerPoolSize");
 
     assertThat(
             namesPassedTo(
                 "Getters\\.\\w+|OptionalClasses\\.method|findMethod|findField|getMethodIfAvailable|getDeclared\\w+"))
-        .filteredOn(name -> !exempt.contains(name))
+        .filteredOn(name -> !exempt.contains(name) && !absent.contains(name))
         .contains("lockedFor", "getEntityKeys", "clearCache")
         .allMatch(hintedMembers()::contains);
   }

@@ -9,6 +9,8 @@ import io.holdfast.lock.LockClient;
 import io.holdfast.lock.LockOptions;
 import io.holdfast.lock.LockTimeoutException;
 import io.holdfast.lock.engine.DefaultLockClient;
+import io.holdfast.lock.engine.lease.WaitLimit;
+import io.holdfast.lock.engine.locks.LockFactory;
 import io.holdfast.lock.spring.DistributedLock;
 import io.holdfast.lock.spring.OnFailure;
 import io.holdfast.lock.spring.core.LockFixture;
@@ -21,15 +23,25 @@ import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.Lock;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.aopalliance.intercept.MethodInterceptor;
+import org.apache.coyote.ProtocolHandler;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.context.ApplicationContextInitializer;
@@ -37,7 +49,9 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
 import org.springframework.context.support.GenericApplicationContext;
+import org.springframework.util.ClassUtils;
 import org.springframework.web.bind.annotation.GetMapping;
+import org.springframework.web.bind.annotation.RequestParam;
 import org.springframework.web.bind.annotation.RestController;
 
 /** A shop on Tomcat that sets no limit on waiters. */
@@ -48,11 +62,11 @@ class WebRequestLimitTest extends LockFixture {
   private static final String TWENTY_THREADS = "server.tomcat.threads.max=20";
 
   private static final int LONGEST_QUEUE = 14;
-  private static final Duration OVER_A_SECOND = Duration.ofMillis(1_100);
+  private static final Duration TEN_SECONDS = Duration.ofSeconds(10);
 
   private final HttpClient http =
       HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
-  private final ExecutorService threads = Executors.newCachedThreadPool();
+  private ExecutorService threads = Executors.newCachedThreadPool();
   private final VirtualRuntime time = new VirtualRuntime();
   private ConfigurableApplicationContext application;
   private LockClient locks;
@@ -68,20 +82,56 @@ class WebRequestLimitTest extends LockFixture {
     public String redeem() {
       return "redeemed";
     }
+
+    @DistributedLock(
+        name = "coupon",
+        waitTime = "10s",
+        onFailure = OnFailure.FALLBACK,
+        fallback = "later")
+    public String peek() {
+      return "valid";
+    }
+
+    public String later() {
+      return "later";
+    }
   }
 
   @RestController
   static class Shop {
 
     private final Coupons coupons;
+    private final LockClient locks;
 
-    Shop(Coupons coupons) {
+    Shop(Coupons coupons, LockClient locks) {
+      this.locks = locks;
       this.coupons = coupons;
     }
 
     @GetMapping("/page")
     String page() {
       return "page";
+    }
+
+    @GetMapping("/peek")
+    String peek() {
+      return coupons.peek();
+    }
+
+    @GetMapping("/try")
+    String tryLock(@RequestParam("name") String name) throws InterruptedException {
+      Lock lock = locks.lock(name).asLock();
+      if (!lock.tryLock(10, TimeUnit.MINUTES)) {
+        return "conflict";
+      }
+      lock.unlock();
+      return "bought";
+    }
+
+    @GetMapping("/once")
+    String once(@RequestParam("name") String name) throws InterruptedException {
+      locks.reentrantLock(name).tryLock(0, 1, TimeUnit.HOURS);
+      return tryLock("gate");
     }
 
     @GetMapping("/coupon")
@@ -120,12 +170,19 @@ class WebRequestLimitTest extends LockFixture {
   }
 
   private void startInVirtualTime(String... properties) {
+    startInVirtualTime(context -> {}, properties);
+  }
+
+  private void startInVirtualTime(
+      ApplicationContextInitializer<GenericApplicationContext> beans, String... properties) {
     MemoryBackend backend = new MemoryBackend(new MemoryBackend.Store(time));
     start(
-        context ->
-            context.registerBean(
-                LockClient.class,
-                () -> DefaultLockClient.create(backend, LockOptions.defaults(), time)),
+        context -> {
+          context.registerBean(
+              LockClient.class,
+              () -> DefaultLockClient.create(backend, LockOptions.defaults(), time));
+          beans.initialize(context);
+        },
         properties);
   }
 
@@ -134,6 +191,10 @@ class WebRequestLimitTest extends LockFixture {
     HttpRequest request =
         HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + path)).build();
     return http.sendAsync(request, BodyHandlers.ofString()).thenApply(HttpResponse::body);
+  }
+
+  private WaitLimit limit() {
+    return LockFactory.of(locks).orElseThrow().waitLimit();
   }
 
   private int waiters() {
@@ -153,27 +214,31 @@ class WebRequestLimitTest extends LockFixture {
   }
 
   private Lease holdCoupon() {
-    return locks.lock("coupon").acquireAsync().toCompletableFuture().join();
+    return hold("coupon");
   }
 
-  /** Starts the same number of calls before and after the lock has been stuck for a second. */
+  private Lease hold(String name) {
+    return locks.lock(name).acquireAsync().toCompletableFuture().join();
+  }
+
+  /** Starts the same number of calls before and after the lock has been stuck for ten seconds. */
   private <T> List<CompletableFuture<T>> callsBesideAStuckHolder(
       int half, Supplier<CompletableFuture<T>> call) {
     Lease stuck = holdCoupon();
     List<CompletableFuture<T>> calls = new ArrayList<>(enqueue(half, call));
-    time.advance(OVER_A_SECOND);
+    time.advance(TEN_SECONDS);
     calls.addAll(enqueue(half, call));
     stuck.release();
     return calls;
   }
 
   /** Returns the answer to one more request for a lock whose queue is full and does not move. */
-  private String requestBehindAFullQueue() {
+  private String requestBehindAFullQueue(String path, Runnable tenSeconds) {
     Lease stuck = holdCoupon();
     List<CompletableFuture<String>> queue = enqueue(LONGEST_QUEUE, () -> get("/coupon"));
-    await().pollDelay(OVER_A_SECOND).until(() -> true);
+    tenSeconds.run();
 
-    CompletableFuture<String> late = enqueue(1, () -> get("/coupon")).get(0);
+    CompletableFuture<String> late = enqueue(1, () -> get(path)).get(0);
 
     assertThat(get("/page").join()).isEqualTo("page");
     stuck.release();
@@ -181,22 +246,93 @@ class WebRequestLimitTest extends LockFixture {
     return late.join();
   }
 
-  @Test
-  void request_besideAStuckHolder_throwsInsteadOfBeingSkipped() {
-    start(context -> {}, TWENTY_THREADS, "holdfast.lock.redis.uri=" + redis().uri());
+  private static void awaitTenSeconds() {
+    await().pollDelay(TEN_SECONDS).until(() -> true);
+  }
 
-    assertThat(requestBehindAFullQueue()).isEqualTo("refused");
+  @ParameterizedTest
+  @CsvSource({"/coupon, refused", "/peek, later", "/try?name=coupon, conflict"})
+  void refusedRequest_endsAsAfterItsWaitTime_exceptForALongAnnotatedWait(String path, String end) {
+    startInVirtualTime(TWENTY_THREADS);
+
+    assertThat(requestBehindAFullQueue(path, () -> time.advance(TEN_SECONDS))).isEqualTo(end);
+  }
+
+  /** The starter's own client has no virtual time. */
+  @Tag("slow")
+  @ParameterizedTest
+  @CsvSource({"holdfast.lock.enabled=true, refused", "holdfast.lock.max-waiters=-1, redeemed"})
+  void clientOfTheStarter_isLimited_unlessThatIsTurnedOff(String property, String answer) {
+    start(context -> {}, TWENTY_THREADS, "holdfast.lock.redis.uri=" + redis().uri(), property);
+
+    assertThat(requestBehindAFullQueue("/coupon", WebRequestLimitTest::awaitTenSeconds))
+        .isEqualTo(answer);
   }
 
   @Test
-  void request_withoutALimit_waits() {
-    start(
-        context -> {},
-        TWENTY_THREADS,
-        "holdfast.lock.redis.uri=" + redis().uri(),
-        "holdfast.lock.max-waiters=-1");
+  void import_thatHoldsTheItemOfEachThread_letsPagesPassAfterTenSeconds() {
+    startInVirtualTime(TWENTY_THREADS);
+    List<Lease> items = IntStream.range(0, 20).mapToObj(i -> hold("item" + i)).toList();
+    Iterator<Lease> next = items.iterator();
+    List<CompletableFuture<String>> buyers =
+        enqueue(20, () -> get("/try?name=" + next.next().lockName()));
 
-    assertThat(requestBehindAFullQueue()).isEqualTo("redeemed");
+    time.advance(TEN_SECONDS);
+    await()
+        .until(
+            () -> {
+              time.advance(Duration.ofMillis(1)); // The last buyer may have set its timer late.
+              return limit().taken() <= 15;
+            });
+
+    assertThat(get("/page").join()).isEqualTo("page");
+    items.forEach(Lease::release);
+    assertThat(buyers).map(CompletableFuture::join).filteredOn("conflict"::equals).hasSize(5);
+  }
+
+  @Test
+  void ownExecutorOfTomcat_decidesTheNumberOfPlaces() {
+    threads = Executors.newFixedThreadPool(40);
+    startInVirtualTime(context -> useExecutor(context, threads), TWENTY_THREADS);
+
+    assertThat(callsBesideAStuckHolder(15, () -> get("/coupon")))
+        .map(CompletableFuture::join)
+        .filteredOn("redeemed"::equals)
+        .hasSize(27);
+  }
+
+  /** Spring Boot 4 has moved the interface of the customizer. */
+  private static void useExecutor(GenericApplicationContext context, Executor executor) {
+    Class<?> type =
+        Stream.of("web.embedded.tomcat", "tomcat")
+            .map(name -> "org.springframework.boot." + name + ".TomcatProtocolHandlerCustomizer")
+            .filter(name -> ClassUtils.isPresent(name, null))
+            .map(name -> ClassUtils.resolveClassName(name, null))
+            .findFirst()
+            .orElseThrow();
+    MethodInterceptor customize =
+        call -> {
+          ((ProtocolHandler) call.getArguments()[0]).setExecutor(executor);
+          return null;
+        };
+    context.getBeanFactory().registerSingleton("executor", ProxyFactory.getProxy(type, customize));
+  }
+
+  @Test
+  void fixedLeases_thatEarlierRequestsHaveLeft_exemptNoThread() {
+    startInVirtualTime("server.tomcat.threads.max=12", "server.tomcat.threads.min-spare=12");
+    limit().setMax(9);
+    Lease gate = hold("gate");
+    Iterator<Integer> ids = IntStream.range(0, 12).iterator();
+    List<CompletableFuture<String>> earlier = enqueue(12, () -> get("/once?name=" + ids.next()));
+    gate.release();
+    assertThat(earlier).map(CompletableFuture::join).containsOnly("bought");
+    Lease stuck = holdCoupon();
+
+    List<CompletableFuture<String>> later = enqueue(12, () -> get("/try?name=coupon"));
+
+    stuck.release();
+    assertThat(later).map(CompletableFuture::join).filteredOn("bought"::equals).hasSize(8);
   }
 
   @Test

@@ -1,0 +1,96 @@
+package io.holdfast.lock.spring.autoconfigure;
+
+import io.holdfast.lock.spring.internal.transaction.Getters;
+import java.lang.reflect.Method;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.core.env.Environment;
+import org.springframework.scheduling.concurrent.ThreadPoolTaskExecutor;
+import org.springframework.util.ClassUtils;
+import org.springframework.util.ReflectionUtils;
+
+/**
+ * How many requests a servlet container handles at a time. Calls the public getters of Tomcat,
+ * Jetty and Undertow by name, because the starter depends on none of them.
+ *
+ * @param max the number of threads
+ * @param includesVirtual whether that number also limits virtual threads
+ */
+record ServerThreads(int max, boolean includesVirtual) {
+
+  /** The default of Tomcat and Jetty. */
+  private static final int USUAL_THREADS = 200;
+
+  private static final int UNDERTOW_WORKERS_PER_IO_THREAD = 8;
+
+  /** Null before Java 21. */
+  private static final @Nullable Method IS_VIRTUAL =
+      ClassUtils.getMethodIfAvailable(Thread.class, "isVirtual");
+
+  /**
+   * Asks the server. If the server does not tell, uses its properties, and then its default.
+   *
+   * @param server Spring Boot's {@code WebServer}; null before it is created
+   */
+  static ServerThreads of(@Nullable Object server, Environment environment) {
+    Object jetty = Getters.get(server, "getServer", "getThreadPool");
+    if (Getters.get(jetty, "getMaxThreads") instanceof Integer threads) {
+      boolean isVirtual = jetty != null && hasName(jetty, "VirtualThreadPool");
+      return new ServerThreads(threads > 0 ? threads : Integer.MAX_VALUE, isVirtual);
+    }
+    Object told =
+        Getters.get(server, "getTomcat", "getService", "findConnectors") instanceof Object[] all
+                && all.length > 0
+            ? sizeOf(Getters.get(all[0], "getProtocolHandler", "getExecutor"))
+            : Getters.get(server, "getUndertow", "getWorker", "getMXBean", "getMaxWorkerPoolSize");
+    int max = told instanceof Integer threads ? threads : configured(server, environment);
+    return new ServerThreads(max, /* includesVirtual= */ false);
+  }
+
+  /** Returns whether a request on that thread keeps another request waiting. */
+  boolean limits(Thread thread) {
+    return includesVirtual
+        || IS_VIRTUAL == null
+        || Boolean.FALSE.equals(ReflectionUtils.invokeMethod(IS_VIRTUAL, thread));
+  }
+
+  private static @Nullable Object sizeOf(@Nullable Object executor) {
+    if (executor instanceof ThreadPoolTaskExecutor spring) {
+      return sizeOf(spring.getThreadPoolExecutor());
+    }
+    if (executor instanceof ThreadPoolExecutor pool) {
+      // The pool of the JDK grows beyond its core size only if its queue is full.
+      return isUnbounded(pool.getQueue()) ? pool.getCorePoolSize() : pool.getMaximumPoolSize();
+    }
+    Object ofTomcat = Getters.get(executor, "getMaximumPoolSize");
+    return ofTomcat != null ? ofTomcat : Getters.get(executor, "getMaxThreads");
+  }
+
+  private static boolean isUnbounded(BlockingQueue<Runnable> queue) {
+    return queue.remainingCapacity() > Integer.MAX_VALUE / 2;
+  }
+
+  private static int configured(@Nullable Object server, Environment environment) {
+    Binder binder = Binder.get(environment);
+    if (server == null || !hasName(server, "UndertowWebServer")) {
+      return property(binder, "server.tomcat.threads.max", USUAL_THREADS);
+    }
+    // Undertow derives the workers from its default for I/O threads, even if that one is changed.
+    int ioThreads = Math.max(2, Runtime.getRuntime().availableProcessors());
+    return property(
+        binder, "server.undertow.threads.worker", ioThreads * UNDERTOW_WORKERS_PER_IO_THREAD);
+  }
+
+  private static int property(Binder binder, String name, int otherwise) {
+    return binder.bind(name, Integer.class).orElseGet(() -> otherwise);
+  }
+
+  /** Returns whether the object's class or a superclass has that simple name. */
+  static boolean hasName(Object object, String simpleName) {
+    return Stream.<Class<?>>iterate(object.getClass(), type -> type != null, Class::getSuperclass)
+        .anyMatch(type -> type.getSimpleName().equals(simpleName));
+  }
+}

@@ -1,0 +1,144 @@
+package io.holdfast.lock.spring.autoconfigure;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.lang.reflect.Method;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.Executor;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestFactory;
+import org.springframework.mock.env.MockEnvironment;
+import org.springframework.scheduling.concurrent.ThreadPoolTaskExecutor;
+
+/**
+ * The servers here have only the getters of the real ones. {@code WebRequestLimitTest} has Tomcat.
+ */
+class ServerThreadsTest {
+
+  private final MockEnvironment environment = new MockEnvironment();
+
+  record JettyWebServer(Jetty getServer) {}
+
+  record Jetty(Object getThreadPool) {}
+
+  record QueuedThreadPool(int getMaxThreads) {}
+
+  record VirtualThreadPool(int getMaxThreads) {}
+
+  record UndertowWebServer(Undertow getUndertow) {}
+
+  record Undertow(Worker getWorker) {}
+
+  record Worker(Metrics getMXBean) {}
+
+  record Metrics(int getMaxWorkerPoolSize) {}
+
+  record TomcatWebServer(Tomcat getTomcat) {}
+
+  record Tomcat(Service getService) {}
+
+  record Service(Connector connector) {
+    Connector[] findConnectors() {
+      return new Connector[] {connector};
+    }
+  }
+
+  record Connector(Protocol getProtocolHandler) {}
+
+  record Protocol(Executor getExecutor) {}
+
+  record StandardThreadExecutor(int getMaxThreads) implements Executor {
+    @Override
+    public void execute(Runnable task) {
+      task.run();
+    }
+  }
+
+  private ServerThreads ofJetty(Object pool) {
+    return ServerThreads.of(new JettyWebServer(new Jetty(pool)), environment);
+  }
+
+  private int ofTomcat(Executor executor) {
+    Service service = new Service(new Connector(new Protocol(executor)));
+    return ServerThreads.of(new TomcatWebServer(new Tomcat(service)), environment).max();
+  }
+
+  @Test
+  void jetty_limitsVirtualThreads_onlyWithAPoolOfThem() {
+    assertThat(ofJetty(new QueuedThreadPool(50))).isEqualTo(new ServerThreads(50, false));
+    assertThat(ofJetty(new VirtualThreadPool(60))).isEqualTo(new ServerThreads(60, true));
+    assertThat(ofJetty(new VirtualThreadPool(0)).max()).isEqualTo(Integer.MAX_VALUE);
+  }
+
+  @Test
+  void undertow_tellsItsWorkers() {
+    Object server = new UndertowWebServer(new Undertow(new Worker(new Metrics(32))));
+
+    assertThat(ServerThreads.of(server, environment).max()).isEqualTo(32);
+  }
+
+  @Test
+  void undertow_thatDoesNotTell_hasItsPropertyOrItsOwnDefault() {
+    Object server = new UndertowWebServer(null);
+    int processors = Math.max(2, Runtime.getRuntime().availableProcessors());
+    assertThat(ServerThreads.of(server, environment).max()).isEqualTo(8 * processors);
+
+    environment.setProperty("server.undertow.threads.worker", "7");
+
+    assertThat(ServerThreads.of(server, environment).max()).isEqualTo(7);
+  }
+
+  @Test
+  void sharedExecutorOfTomcat_tellsItsThreads() {
+    assertThat(ofTomcat(new StandardThreadExecutor(800))).isEqualTo(800);
+  }
+
+  @Test
+  @SuppressWarnings("ErroneousThreadPoolConstructorChecker") // Applications have such pools.
+  void poolOfTheJdk_growsOnlyWithABoundedQueue() {
+    TimeUnit unit = TimeUnit.SECONDS;
+
+    assertThat(ofTomcat(new ThreadPoolExecutor(5, 800, 1, unit, new ArrayBlockingQueue<>(9))))
+        .isEqualTo(800);
+    assertThat(ofTomcat(new ThreadPoolExecutor(5, 800, 1, unit, new LinkedBlockingQueue<>())))
+        .isEqualTo(5);
+  }
+
+  @Test
+  void executorOfSpring_hasTheSizeOfItsPool() {
+    ThreadPoolTaskExecutor executor = new ThreadPoolTaskExecutor();
+    executor.setCorePoolSize(800);
+    executor.initialize();
+
+    assertThat(ofTomcat(executor)).isEqualTo(800);
+  }
+
+  @Test
+  void unknownExecutor_hasThePropertyOrTheDefault() {
+    assertThat(ofTomcat(Runnable::run)).isEqualTo(200);
+
+    environment.setProperty("server.tomcat.threads.max", "30");
+
+    assertThat(ofTomcat(Runnable::run)).isEqualTo(30);
+  }
+
+  /** Generates no test before Java 21, which introduced virtual threads. */
+  @TestFactory
+  Stream<DynamicTest> virtualThread_countsOnlyIfTheServerLimitsIt() {
+    return Stream.of(Thread.class.getMethods())
+        .filter(method -> method.getName().equals("startVirtualThread"))
+        .map(start -> DynamicTest.dynamicTest("virtual thread", () -> checkVirtualThread(start)));
+  }
+
+  private static void checkVirtualThread(Method start) throws ReflectiveOperationException {
+    Thread virtual = (Thread) start.invoke(null, (Runnable) () -> {});
+
+    assertThat(new ServerThreads(200, false).limits(virtual)).isFalse();
+    assertThat(new ServerThreads(200, true).limits(virtual)).isTrue();
+  }
+}
