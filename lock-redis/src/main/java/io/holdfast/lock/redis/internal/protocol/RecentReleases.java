@@ -93,8 +93,9 @@ final class RecentReleases {
     int before = reconnects.get();
     return reply -> {
       // Added first, so that a reconnect at this moment either repeats it or is noticed here.
+      // That needs a volatile write, because a weaker one could be reordered with the read below.
       Release confirmed = new Release(key, time.nanoTime(), delay.toNanos());
-      releases.setRelease(next.getAndIncrement() & (KEPT - 1), confirmed);
+      releases.set(next.getAndIncrement() & (KEPT - 1), confirmed);
       if (reconnects.get() != before) { // The reply can be that of the old master.
         var unused = send(List.of(confirmed), time.nanoTime());
       }
