@@ -15,15 +15,17 @@ public record ServerHello(boolean isReplica, String mode, boolean pushes) {
   /** Used for a server that rejects HELLO and INFO. */
   public static final ServerHello UNKNOWN = new ServerHello(false, "standalone", true);
 
+  /** An active replica of KeyDB accepts writes, but so does its master, with other holders. */
+  private static final List<String> REPLICA_ROLES = List.of("replica", "slave", "active-replica");
+
   /**
    * Parses the reply to HELLO.
    *
    * @param reply names and values in turn
    */
   static ServerHello parse(List<String> reply) {
-    String role = after("role", reply);
     return new ServerHello(
-        role.equals("replica") || role.equals("slave"),
+        isReplicaRole(after("role", reply)),
         after("mode", reply),
         !after("proto", reply).equals("2"));
   }
@@ -40,7 +42,13 @@ public record ServerHello(boolean isReplica, String mode, boolean pushes) {
             .map(line -> line.substring(line.indexOf(':') + 1))
             .findFirst()
             .orElse("");
-    return new ServerHello(lines.contains("role:slave"), mode, false);
+    return new ServerHello(
+        REPLICA_ROLES.stream().anyMatch(role -> lines.contains("role:" + role)), mode, false);
+  }
+
+  /** Returns whether a role in HELLO or INFO is that of a replica. */
+  public static boolean isReplicaRole(String role) {
+    return REPLICA_ROLES.contains(role);
   }
 
   /** Returns whether the server runs with {@code cluster-enabled yes}. */

@@ -42,7 +42,7 @@ public final class ServerInfo {
     return new ServerFacts(
         runId + formerHistory,
         Duration.ofSeconds(Math.max(0, Long.parseLong(uptime))),
-        "slave".equals(lines.get("role"))
+        ServerHello.isReplicaRole(lines.getOrDefault("role", ""))
             ? lines.get("master_host") + ":" + lines.get("master_port")
             : null,
         "cluster".equals(lines.getOrDefault("redis_mode", lines.get("server_mode"))), // Valkey

@@ -43,6 +43,14 @@ class ServerFactsTest {
   }
 
   @Test
+  void parse_ofActiveReplicaOfKeyDb_returnsItsMaster() {
+    String role = "role:active-replica\r\nmaster_host:h\r\nmaster_port:7";
+
+    assertThat(ServerInfo.facts(MASTER.replace("role:master", role), "unknown").replicaOf())
+        .isEqualTo("h:7");
+  }
+
+  @Test
   void runId_ofMasterThatWasNeverAReplica_isThatOfTheServer() {
     String master = MASTER + "master_replid2:" + "0".repeat(40) + "\r\nsecond_repl_offset:-1\r\n";
 

@@ -22,6 +22,12 @@ class ServerHelloTest {
   }
 
   @Test
+  void activeReplicaOfKeyDb_isReplica() {
+    assertThat(ServerHello.parse(List.of("role", "active-replica")).isReplica()).isTrue();
+    assertThat(ServerHello.parseInfo("role:active-replica\r\n").isReplica()).isTrue();
+  }
+
+  @Test
   void parse_ofSentinelMode_isSentinel() {
     assertThat(ServerHello.parse(List.of("mode", "sentinel")).isSentinel()).isTrue();
   }
