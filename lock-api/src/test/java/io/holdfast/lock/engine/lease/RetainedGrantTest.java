@@ -294,8 +294,15 @@ class RetainedGrantTest {
   }
 
   @Test
+  void otherKindsOfLocks_acceptACopyOfTheDefaults() {
+    LockOptions copy = RETAINED.toBuilder().fair(false).build();
+
+    assertThat(client.semaphore(NAME, 2, copy).permit().name()).isEqualTo(NAME);
+  }
+
+  @Test
   void otherKindsOfLocks_rejectTheOption_butIgnoreItAsADefault() {
-    LockOptions explicit = RETAINED.toBuilder().build();
+    LockOptions explicit = LockOptions.builder().retain(RETAINED.retain().plusMillis(1)).build();
     List<ThrowingCallable> rejected =
         List.of(
             () -> client.readWriteLock(NAME, explicit),
