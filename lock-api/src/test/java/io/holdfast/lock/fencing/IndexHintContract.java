@@ -64,12 +64,13 @@ interface IndexHintContract {
   }
 
   @Test
-  default void claim_rowByRow_doesNotWaitForAClaimedRowAfterAMissingOne() throws Exception {
+  default void claim_ofRowsThatShareAQuery_doesNotWaitForAClaimedRowAfterAMissingOne()
+      throws Exception {
     FencingGuard guard = createOwnTable();
     try (Holders holders = new Holders();
         Connection connection = connect();
         Connection other = connect()) {
-      Lease outer = holders.next("order");
+      Lease outer = holders.nextOfAll(ITEMS);
       guard.claim(connection, outer);
       connection.setAutoCommit(false);
       guard.compare(connection, outer);
