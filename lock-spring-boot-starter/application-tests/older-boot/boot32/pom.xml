@@ -16,7 +16,11 @@
   <description>Some of the core tests on the class path of an application of Spring Boot 3.2.</description>
 
   <properties>
-    <rerun.tests>${version-dependent.tests}</rerun.tests>
+    <!-- One test for each way in which the starter uses Spring. The profile "all" runs the others too. -->
+    <rerun.tests>
+      ConnectionFactoryTest, SentinelTest, SslBundleTest, DistributedJobTest, JobRecognitionTest, LockedMethodTest,
+      LocksEndpointTest, RestartTest, CancelledTransactionTest, StartupMistakesTest, SwitchTest, UnchangedBeansTest
+    </rerun.tests>
     <boot.version>${boot.oldest.version}</boot.version>
     <lettuce.version>${lettuce.oldest.version}</lettuce.version>
     <jedis.version>5.0.2</jedis.version>
@@ -25,4 +29,13 @@
     <reactor.version>3.6.0</reactor.version>
     <shedlock.version>${shedlock.oldest.version}</shedlock.version>
   </properties>
+
+  <profiles>
+    <profile>
+      <id>all</id>
+      <properties>
+        <rerun.tests>${version-dependent.tests}</rerun.tests>
+      </properties>
+    </profile>
+  </profiles>
 </project>

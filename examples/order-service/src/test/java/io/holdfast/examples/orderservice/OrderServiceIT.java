@@ -25,6 +25,7 @@ import org.springframework.context.ConfigurableApplicationContext;
  * The service in this process, and the demo with two real processes for a shorter time than usual.
  */
 @Timeout(value = 20, unit = TimeUnit.MINUTES) // Applications start slowly on a busy machine.
+@Tag("slow")
 class OrderServiceIT {
 
   @Test
@@ -63,7 +64,6 @@ class OrderServiceIT {
   class Real {
 
     @Test
-    @Tag("slow")
     void run_sellsEachPieceOnce_andReportsOncePerTick() {
       assumeTrue(RealRedis.isAvailable(), "redis-server is not installed");
       try (RealRedis redis = RealRedis.start()) {
@@ -85,7 +85,6 @@ class OrderServiceIT {
 
     /** Shows that the demo detects missing locks. */
     @Test
-    @Tag("slow")
     void run_withoutLocks_oversells() {
       Run run = Run.of("--seconds", "8", "--without-locks");
 
@@ -95,7 +94,6 @@ class OrderServiceIT {
   }
 
   @Test
-  @Tag("slow")
   void run_withoutRedis_printsTheReason() {
     Run run = Run.of("--redis", "redis://127.0.0.1:1");
 

@@ -32,7 +32,7 @@ class ScenariosTest {
   }
 
   @Test
-  @Tag("ci")
+  @Tag("slow")
   void longWork_isSafeWithAWatchdog() {
     assertVerdicts(Scenario.LONG_WORK, DATA_LOST, EXCLUSIVE, EXCLUSIVE, EXCLUSIVE, EXCLUSIVE);
   }
@@ -55,7 +55,7 @@ class ScenariosTest {
   }
 
   @Test
-  @Tag("ci")
+  @Tag("slow")
   void longPause_isSafeOnlyWithFencing() {
     assertVerdicts(Scenario.LONG_PAUSE, DATA_LOST, DATA_LOST, REFUSED, DATA_LOST, REFUSED);
   }

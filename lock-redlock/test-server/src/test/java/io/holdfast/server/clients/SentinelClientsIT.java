@@ -17,7 +17,7 @@ import redis.clients.jedis.JedisClientConfig;
 import redis.clients.jedis.JedisSentineled;
 
 /** Lettuce and Jedis find the primary through embedded Sentinels, also after a failover. */
-@Tag("ci")
+@Tag("slow")
 class SentinelClientsIT {
 
   @Test

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** redis-cli creates, checks and repairs clusters of embedded nodes. */
 @EnabledIf("io.holdfast.server.testing.RealRedis#isAvailable")
-@Tag("ci")
+@Tag("slow")
 class RedisCliIT {
 
   private static final int MAX_PROMPTS = 10;

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
  * 9999; the others belong to a node that never replies.
  */
 @EnabledIf("io.holdfast.server.testing.RealRedis#isVersion70")
-@Tag("ci")
+@Tag("slow")
 class ClusterDifferentialIT {
 
   private static final String NODES =

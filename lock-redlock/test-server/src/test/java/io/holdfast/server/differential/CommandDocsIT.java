@@ -14,7 +14,7 @@ import org.junit.jupiter.api.condition.EnabledIf;
 
 /** COMMAND DOCS returns the same as on a real server. */
 @EnabledIf("io.holdfast.server.testing.RealRedis#isVersion70")
-@Tag("ci")
+@Tag("slow")
 class CommandDocsIT {
 
   private static final Comparison IN_ANY_ORDER = Comparison.marked("~");

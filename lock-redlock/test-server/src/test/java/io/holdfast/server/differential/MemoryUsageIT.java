@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** MEMORY USAGE returns about the same as a real server, so that maxmemory has the same effect. */
 @EnabledIf("io.holdfast.server.testing.RealRedis#isVersion70")
-@Tag("ci")
+@Tag("slow")
 class MemoryUsageIT {
 
   private static final int[] COUNTS = {1, 10, 100, 1_000};

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Paths in a configuration may contain any character and are relative to {@code dir}. */
-@Tag("ci")
+@Tag("slow")
 class ConfiguredPathsIT {
 
   @TempDir private Path root;

@@ -18,8 +18,8 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** How a server process exits, or keeps running, after SHUTDOWN or a signal. */
-@Tag("ci")
 @DisabledOnOs(value = OS.WINDOWS, disabledReason = "needs signals")
+@Tag("slow")
 class ShutdownIT {
 
   private static final String REJECTED = "-ERR Errors trying to SHUTDOWN. Check logs.\r\n";

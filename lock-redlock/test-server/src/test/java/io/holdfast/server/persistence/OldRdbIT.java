@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Embedded and real servers load RDB files of older versions with the same result. */
 @EnabledIf("io.holdfast.server.testing.RealRedis#isVersion70")
-@Tag("ci")
+@Tag("slow")
 class OldRdbIT {
 
   @TempDir private static Path dir;

@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** RDB files preserve the access frequency and idle time of keys, in both directions. */
 @EnabledIf("io.holdfast.server.testing.RealRedis#isAvailable")
-@Tag("ci")
+@Tag("slow")
 class UsageInterchangeIT {
 
   private static final int MAX_TEST_SECONDS = 600;

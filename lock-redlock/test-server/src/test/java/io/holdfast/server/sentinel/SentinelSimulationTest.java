@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * and servers and Sentinels crash and restart. {@link Seeds} describes how to run more schedules or
  * repeat one.
  */
-@Tag("ci")
+@Tag("slow")
 class SentinelSimulationTest {
 
   private static final int SEEDS = 50;

@@ -42,9 +42,9 @@ import org.redisson.config.Config;
  * <p>Many locks take part in each round. A lock that gets a short lease is left alone until that
  * has expired at the end of the round, so no result depends on the speed of the machine.
  */
-@Tag("ci")
 // The calls come in orders that a finally block cannot express.
 @SuppressWarnings("LockNotBeforeTry")
+@Tag("slow")
 class RedissonDifferentialIT {
 
   private static final long SEED = Long.getLong("seed", 1);

@@ -60,8 +60,8 @@ import org.springframework.kafka.test.EmbeddedKafkaKraftBroker;
 import org.springframework.transaction.annotation.Transactional;
 
 /** Each instance consumes one of the two partitions of a topic, on a real broker. */
-@Tag("ci")
 @Timeout(value = 10, unit = TimeUnit.MINUTES) // Applications start, perhaps on a busy machine.
+@Tag("slow")
 class KafkaIT {
 
   private static final String TOPIC = "payments";
@@ -235,7 +235,6 @@ class KafkaIT {
 
   @ParameterizedTest
   @ValueSource(strings = {"STOP | none | 2 | 2", "CRASH | none | 3 | 2"})
-  @Tag("slow")
   void listener_thatStoresIds_commitsEachRecordOnceIfItsInstanceEnds(String outcome) {
     try (var instances =
         start(List.of(), KafkaCode.Payments.class, KafkaCode.Errors.class, LedgerWithIds.class)) {
@@ -319,7 +318,6 @@ class KafkaIT {
   }
 
   @Test
-  @Tag("slow")
   void cloudStream_whoseInstanceEnds_commitsEachRecordOnce() {
     String settings = Document.named("docs/frameworks.md").code("properties").get(0);
     try (var instances = start(settings.lines().toList(), CloudStream.class)) {

@@ -74,7 +74,7 @@ class PersistenceLabIT {
 
   @Test
   @Timeout(value = 10, unit = TimeUnit.MINUTES)
-  @Tag("ci")
+  @Tag("slow")
   void lock_onAServerThatSyncsEachWrite_outlastsARestartWithinItsLeaseTime(@TempDir Path dir)
       throws InterruptedException {
     long start = System.nanoTime();

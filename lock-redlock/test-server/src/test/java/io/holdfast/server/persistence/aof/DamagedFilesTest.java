@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
  * Truncated files and flipped bits: every detectable error is repaired as documented, or reported
  * with file name and offset.
  */
-@Tag("ci")
+@Tag("slow")
 class DamagedFilesTest {
 
   private static final String DIRECTORY = "/data/appendonlydir/";

@@ -4,6 +4,7 @@ import io.holdfast.lock.fencing.MySqlServer;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.condition.EnabledIf;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 
@@ -11,6 +12,7 @@ import org.springframework.jdbc.datasource.DriverManagerDataSource;
 @EnabledIf(
     value = "io.holdfast.lock.fencing.MySqlServer#isAvailable",
     disabledReason = "MySQL is not installed")
+@Tag("slow")
 class MySqlOutboxIT extends OutboxContract {
 
   private static MySqlServer server;

@@ -13,10 +13,10 @@ import org.springframework.test.context.TestPropertySource;
 
 /** Runs the contracts on a real MariaDB server. */
 @DisplayName("[mariadb]")
-@Tag("ci")
 @EnabledIf(
     value = "io.holdfast.lock.fencing.MariaDbServer#isAvailable",
     disabledReason = "MariaDB is not installed")
+@Tag("slow")
 class MariaDbFreshEntitiesIT {
 
   private static MariaDbServer server;

@@ -56,6 +56,7 @@ class MySqlMistakesIT {
   }
 
   @Nested
+  @Tag("slow")
   class WithJpa extends MistakesContract {
     WithJpa() {
       super(Access.JPA);
@@ -68,6 +69,7 @@ class MySqlMistakesIT {
   }
 
   @Nested
+  @Tag("slow")
   class WithMyBatis extends MistakesContract {
     WithMyBatis() {
       super(Access.MYBATIS);

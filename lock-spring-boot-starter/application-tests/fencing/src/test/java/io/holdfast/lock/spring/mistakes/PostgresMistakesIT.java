@@ -47,6 +47,7 @@ class PostgresMistakesIT {
   }
 
   @Nested
+  @Tag("slow")
   class WithJdbc extends MistakesContract {
     WithJdbc() {
       super(Access.JDBC);
