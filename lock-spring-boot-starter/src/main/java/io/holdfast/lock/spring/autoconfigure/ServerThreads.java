@@ -85,7 +85,8 @@ record ServerThreads(int max, boolean includesVirtual) {
   }
 
   private static int property(Binder binder, String name, int otherwise) {
-    return binder.bind(name, Integer.class).orElseGet(() -> otherwise);
+    int threads = binder.bind(name, Integer.class).orElseGet(() -> 0);
+    return threads > 0 ? threads : otherwise;
   }
 
   /** Returns whether the object's class or a superclass has that simple name. */

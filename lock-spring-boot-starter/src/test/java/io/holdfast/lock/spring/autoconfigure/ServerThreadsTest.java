@@ -127,6 +127,13 @@ class ServerThreadsTest {
     assertThat(ofTomcat(Runnable::run)).isEqualTo(30);
   }
 
+  @Test
+  void property_thatIsNotPositive_isIgnoredAsBySpringBoot() {
+    environment.setProperty("server.tomcat.threads.max", "0");
+
+    assertThat(ofTomcat(Runnable::run)).isEqualTo(200);
+  }
+
   /** Generates no test before Java 21, which introduced virtual threads. */
   @TestFactory
   Stream<DynamicTest> virtualThread_countsOnlyIfTheServerLimitsIt() {
