@@ -331,6 +331,22 @@ class DefaultWaitLimitTest {
     }
   }
 
+  /** A servlet filter can run before Spring knows the request. */
+  @Test
+  void fixedLease_takenJustBeforeARequest_exemptsItsThreadInThatRequest() throws Exception {
+    leaseOf(request("earlier")).release();
+    webRequest = null;
+    LockOptions fixed = LockOptions.builder().fixedLease(Duration.ofMinutes(1)).build();
+    try (Lease lease = factory.mutex("own", fixed).acquire()) {
+      webRequest = new Object();
+      assertThat(locks.waitLimit.newPlace(WAIT_TIME, Thread.currentThread(), false)).isNull();
+
+      webRequest = new Object();
+      assertThat(locks.waitLimit.newPlace(WAIT_TIME, Thread.currentThread(), false)).isNotNull();
+      assertThat(lease.isHeld()).isTrue();
+    }
+  }
+
   @Test
   void threadsOutsideOfRequests_areNotLimited() {
     stallAFullQueue();

@@ -16,6 +16,9 @@ import io.holdfast.lock.spring.OnFailure;
 import io.holdfast.lock.spring.core.LockFixture;
 import io.holdfast.lock.testkit.MemoryBackend;
 import io.holdfast.lock.testkit.VirtualRuntime;
+import jakarta.servlet.Filter;
+import jakarta.servlet.http.HttpServletRequest;
+import jakarta.servlet.http.HttpServletRequestWrapper;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -333,6 +336,22 @@ class WebRequestLimitTest extends LockFixture {
 
     stuck.release();
     assertThat(later).map(CompletableFuture::join).filteredOn("bought"::equals).hasSize(8);
+  }
+
+  @Test
+  void fixedLease_ofAFilter_exemptsItsThreadInTheController() {
+    Filter deduplication =
+        (request, response, chain) -> {
+          if (request.getParameter("id") != null) {
+            locks.reentrantLock("id:" + request.getParameter("id")).lock(1, TimeUnit.HOURS);
+          }
+          chain.doFilter(new HttpServletRequestWrapper((HttpServletRequest) request), response);
+        };
+    startInVirtualTime(
+        context -> context.registerBean(Filter.class, () -> deduplication), TWENTY_THREADS);
+
+    assertThat(requestBehindAFullQueue("/coupon?id=7", () -> time.advance(TEN_SECONDS)))
+        .isEqualTo("redeemed");
   }
 
   @Test
