@@ -65,6 +65,10 @@ abstract class LossAtReleaseContract {
       key = "holdfast:{" + NAME + "}" + suffix;
     }
 
+    int leases() {
+      return this == MULTI ? NAMES.size() : 1;
+    }
+
     io.holdfast.lock.DistributedLock of(LockClient client) {
       return switch (this) {
         case MUTEX -> client.lock(NAME);
@@ -260,7 +264,7 @@ abstract class LossAtReleaseContract {
 
   private void check(ApplicationContext context, Way way, Kind kind, boolean isTaken) {
     String row = "%s, %s, %s".formatted(way, kind, isTaken ? "after a wait" : "without a wait");
-    int leases = kind == Kind.MULTI ? NAMES.size() : 1;
+    int leases = kind.leases();
 
     // After a stall, client tracking finds the loss first. Then the call is repeated.
     Result result =
@@ -301,6 +305,10 @@ abstract class LossAtReleaseContract {
       call.run();
     }
     Throwable failure = call.get();
+    if (released() - released != kind.leases()) {
+      // Another thread has found the loss. Its late warning would count for the next call.
+      eventually().until(() -> !log.list.isEmpty());
+    }
     List<String> warnings = log.list.stream().map(ILoggingEvent::getFormattedMessage).toList();
     return new Result(failure, warnings, losses() - losses, released() - released);
   }
