@@ -3,6 +3,7 @@ package io.holdfast.lock.spring.autoconfigure;
 import io.holdfast.lock.engine.DefaultLockClient;
 import io.holdfast.lock.spring.internal.advice.LocksInCode;
 import io.holdfast.lock.spring.internal.checks.Mistakes;
+import io.holdfast.lock.spring.internal.jpa.FreshEntities;
 import io.holdfast.lock.spring.internal.method.DeclaredTransaction;
 import io.holdfast.lock.spring.internal.transaction.GuardedManagers;
 import org.jspecify.annotations.Nullable;
@@ -35,6 +36,7 @@ final class LocksInCodeProcessor implements BeanPostProcessor {
       client.locks().setCallerListener(listener);
     }
     GuardedManagers.add(bean);
+    FreshEntities.addUnit(bean);
     return bean;
   }
 

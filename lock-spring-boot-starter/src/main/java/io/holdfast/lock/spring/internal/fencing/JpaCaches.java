@@ -9,7 +9,6 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
-import org.springframework.beans.BeanWrapper;
 import org.springframework.beans.PropertyAccessorFactory;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.orm.jpa.EntityManagerFactoryInfo;
@@ -21,8 +20,10 @@ import org.springframework.orm.jpa.EntityManagerFactoryInfo;
  */
 final class JpaCaches implements Caches {
 
+  private static final String REGIONS = "cacheRegionNames";
+
   private final List<DataSource> cached;
-  private final boolean hasCache;
+  private final boolean hasOtherCache;
 
   /**
    * Finds the persistence units with a cache.
@@ -36,7 +37,7 @@ final class JpaCaches implements Caches {
             .map(name -> beans.getBean(name, EntityManagerFactory.class))
             .filter(unit -> isEnabled(unit.getCache()))
             .toList();
-    this.hasCache = !units.isEmpty();
+    this.hasOtherCache = units.stream().anyMatch(unit -> !isOfHibernate(unit.getCache()));
     this.cached =
         units.stream()
             .map(
@@ -50,15 +51,20 @@ final class JpaCaches implements Caches {
     if (cache == null) {
       return false;
     }
-    BeanWrapper properties = PropertyAccessorFactory.forBeanPropertyAccess(cache);
-    return !properties.isReadableProperty("cacheRegionNames")
-        || (properties.getPropertyValue("cacheRegionNames") instanceof Collection<?> regions
+    return !isOfHibernate(cache)
+        || (PropertyAccessorFactory.forBeanPropertyAccess(cache).getPropertyValue(REGIONS)
+                instanceof Collection<?> regions
             && !regions.isEmpty());
+  }
+
+  /** Locked code reads past Hibernate's caches, but not past those of another provider. */
+  private static boolean isOfHibernate(Cache cache) {
+    return PropertyAccessorFactory.forBeanPropertyAccess(cache).isReadableProperty(REGIONS);
   }
 
   @Override
   public void beforeCall(Caller caller, Supplier<MethodDatabase> own) {
-    if (hasCache) {
+    if (hasOtherCache) {
       caller.warn(
           "JPA has a second-level or query cache. If each process has a cache of its own, the"
               + " method can read outdated entities, and their updates are not protected: share"

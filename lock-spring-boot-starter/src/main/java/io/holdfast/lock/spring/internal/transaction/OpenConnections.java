@@ -106,7 +106,7 @@ public final class OpenConnections {
   }
 
   /** Only {@code toString()} shows whether Spring's lazy proxy has connected. */
-  private static @Nullable Connection unlessLazy(@Nullable Connection connection) {
+  static @Nullable Connection unlessLazy(@Nullable Connection connection) {
     return connection == null || connection.toString().contains("Lazy Connection proxy")
         ? null
         : connection;

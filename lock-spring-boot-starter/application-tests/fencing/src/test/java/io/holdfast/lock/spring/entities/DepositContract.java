@@ -3,21 +3,27 @@ package io.holdfast.lock.spring.entities;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
+import static org.springframework.test.web.servlet.request.MockMvcRequestBuilders.asyncDispatch;
 import static org.springframework.test.web.servlet.request.MockMvcRequestBuilders.post;
 import static org.springframework.test.web.servlet.result.MockMvcResultMatchers.status;
 
 import io.holdfast.lock.fencing.StaleFencingTokenException;
 import io.holdfast.lock.spring.entities.WalletApplication.Way;
+import jakarta.servlet.ServletException;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.dao.OptimisticLockingFailureException;
+import org.springframework.test.web.servlet.MvcResult;
 
 /** A controller looks a wallet up, and then calls locked code that follows every rule. */
 abstract class DepositContract extends WalletFixture {
@@ -26,18 +32,57 @@ abstract class DepositContract extends WalletFixture {
   @ParameterizedTest
   @EnumSource
   void deposits_fromSeveralThreads_areAllStored(Way way) throws Exception {
-    Callable<Object> deposit =
-        () -> web.perform(post("/deposit/" + way)).andExpect(status().isOk());
+    inParallel(() -> web.perform(post("/deposit/" + way)).andExpect(status().isOk()));
+
+    assertThat(stored(Model.Wallet::balance)).isEqualTo(100);
+  }
+
+  @Test
+  void deposits_toAnArgument_areAllStored() throws Exception {
+    inParallel(() -> web.perform(post("/deposit/argument")).andExpect(status().isOk()));
+
+    assertThat(stored(Model.Wallet::balance)).isEqualTo(100);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"task", "locked-task"})
+  void deposits_inAsynchronousRequests_areAllStored(String path) throws Exception {
+    inParallel(
+        () -> {
+          MvcResult started = web.perform(post("/deposit/" + path)).andReturn();
+          assertThat(started.getAsyncResult(Duration.ofMinutes(1).toMillis())).isEqualTo(true);
+          return web.perform(asyncDispatch(started)).andExpect(status().isOk());
+        });
+
+    assertThat(stored(Model.Wallet::balance)).isEqualTo(100);
+  }
+
+  @Test
+  void deposits_thatAreFlushedAfterTheRelease_areStoredOrRefused() throws Exception {
+    AtomicInteger confirmed = new AtomicInteger();
+
+    inParallel(
+        () -> {
+          try {
+            web.perform(post("/deposit/late")).andExpect(status().isOk());
+            return confirmed.incrementAndGet();
+          } catch (ServletException e) {
+            return assertThat(e).hasCauseInstanceOf(OptimisticLockingFailureException.class);
+          }
+        });
+
+    assertThat(stored(Model.Wallet::balance)).isPositive().isEqualTo(confirmed.get());
+  }
+
+  private static void inParallel(Callable<Object> request) throws Exception {
     ExecutorService threads = Executors.newFixedThreadPool(2 * CONNECTIONS);
     try {
-      for (Future<Object> each : threads.invokeAll(Collections.nCopies(100, deposit))) {
+      for (Future<Object> each : threads.invokeAll(Collections.nCopies(100, request))) {
         each.get();
       }
     } finally {
       threads.shutdownNow();
     }
-
-    assertThat(stored(Model.Wallet::balance)).isEqualTo(100);
   }
 
   @ParameterizedTest
@@ -67,10 +112,10 @@ abstract class DepositContract extends WalletFixture {
     assertThat(stored(Model.Wallet::balance)).isEqualTo(2);
   }
 
-  /** The older holder has lost its lock, and tries to commit after the comparison. */
+  /** The older holder has lost its lock, and tries to commit after the lookup. */
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void fencedCall_storesItsTokenBeforeTheComparison(boolean isWithinUnfencedCall) throws Exception {
+  void fencedCall_storesItsTokenBeforeTheLookup(boolean isWithinUnfencedCall) throws Exception {
     CompletableFuture<Boolean> hasRead = new CompletableFuture<>();
     CompletableFuture<Boolean> mayCommit = new CompletableFuture<>();
     CompletableFuture<Void> older =
@@ -87,9 +132,10 @@ abstract class DepositContract extends WalletFixture {
     locks.admin().forceRelease("wallet");
     Runnable deposit =
         () -> {
+          Model.Wallet wallet = wallet();
           mayCommit.complete(true);
           assertThatThrownBy(older::join).hasCauseInstanceOf(StaleFencingTokenException.class);
-          wallet().balance++;
+          wallet.balance++;
         };
 
     inRequest(
@@ -106,7 +152,7 @@ abstract class DepositContract extends WalletFixture {
   }
 
   @Test
-  void rowThatChangesAfterTheComparison_isSeenByTheTransaction() throws Exception {
+  void rowThatChangesAfterTheLock_isSeenByTheTransaction() throws Exception {
     inRequest(
         () -> {
           wallet();

@@ -1,14 +1,16 @@
 package io.holdfast.lock.spring.entities;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Named.named;
 
+import io.holdfast.lock.Lease;
 import io.holdfast.lock.spring.entities.Model.Address;
 import io.holdfast.lock.spring.entities.Model.Card;
 import io.holdfast.lock.spring.entities.Model.Coin;
 import io.holdfast.lock.spring.entities.Model.Document;
 import io.holdfast.lock.spring.entities.Model.Limit;
+import io.holdfast.lock.spring.entities.Model.Page;
 import io.holdfast.lock.spring.entities.Model.Person;
 import io.holdfast.lock.spring.entities.Model.Purse;
 import io.holdfast.lock.spring.entities.Model.Receipt;
@@ -16,40 +18,235 @@ import io.holdfast.lock.spring.entities.Model.Savings;
 import io.holdfast.lock.spring.entities.Model.Seat;
 import io.holdfast.lock.spring.entities.Model.Share;
 import io.holdfast.lock.spring.entities.Model.ShareId;
+import io.holdfast.lock.spring.entities.Model.Stamp;
 import io.holdfast.lock.spring.entities.Model.Wallet;
 import io.holdfast.lock.spring.entities.WalletApplication.Way;
-import jakarta.persistence.FlushModeType;
+import jakarta.persistence.EntityManager;
+import jakarta.persistence.OptimisticLockException;
+import jakarta.persistence.Tuple;
 import java.math.BigDecimal;
 import java.sql.Blob;
 import java.sql.SQLException;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import javax.sql.rowset.serial.SerialBlob;
 import org.hibernate.Hibernate;
 import org.hibernate.Session;
+import org.junit.jupiter.api.Named;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.dao.OptimisticLockingFailureException;
 
-/** What happens to each kind of data that a request has loaded before its lock. */
-abstract class FreshEntitiesContract extends DepositContract {
+/**
+ * What happens to each kind of data that a request has loaded before its lock, if another holder
+ * has changed the rows.
+ */
+abstract class FreshEntitiesContract extends WithoutRivalContract {
 
-  @Test
-  void changedRow_updatesTheSameObject() throws Exception {
+  @ParameterizedTest
+  @MethodSource("lookups")
+  void lookup_ofAChangedRow_updatesTheSameObject(Function<EntityManager, Object> lookup)
+      throws Exception {
     inRequest(
         () -> {
           Wallet early = wallet();
           meanwhile(wallet -> wallet.balance = 5);
-          locked.run(() -> early.balance++);
+          locked.run(
+              () -> {
+                assertThat(lookup.apply(entities)).isSameAs(early);
+                early.balance++;
+              });
         });
 
     assertThat(stored(Wallet::balance)).isEqualTo(6);
+  }
+
+  static Stream<Named<Function<EntityManager, Object>>> lookups() {
+    String all = "FROM Wallet";
+    return Stream.of(
+        named("find", jpa -> jpa.find(Wallet.class, 1)),
+        named("reference", jpa -> jpa.getReference(Wallet.class, 1)),
+        named("list", jpa -> jpa.createQuery(all).setMaxResults(1).getResultList().get(0)),
+        named("single result", jpa -> jpa.createQuery(all).getSingleResult()),
+        named("stream", jpa -> jpa.createQuery(all).getResultStream().toArray()[0]),
+        named(
+            "tuple",
+            jpa ->
+                jpa.createQuery("SELECT w, 1 FROM Wallet w", Tuple.class).getSingleResult().get(0)),
+        named("reference of a result", jpa -> jpa.find(Coin.class, 1).wallet),
+        named(
+            "Hibernate's query",
+            jpa ->
+                jpa.unwrap(Session.class).createSelectionQuery(all, Wallet.class).uniqueResult()));
+  }
+
+  @Test
+  @SuppressWarnings({
+    "deprecation",
+    "removal"
+  }) // Applications use it, and Hibernate 6 has no other way.
+  void lookup_byNaturalId_seesTheChangedRow() throws Exception {
+    save(new Page());
+
+    inRequest(
+        () -> {
+          entities.find(Page.class, 0);
+          meanwhile(() -> entities.find(Page.class, 0).words = 5);
+          Session session = entities.unwrap(Session.class);
+
+          locked.run(
+              () -> assertThat(session.bySimpleNaturalId(Page.class).load(0).words).isEqualTo(5));
+        });
+  }
+
+  @Test
+  void lazyLoading_ofAnEarlierEntity_seesTheChangedRow() throws Exception {
+    inRequest(
+        () -> {
+          Wallet early = entities.find(Coin.class, 1).wallet;
+          meanwhile(wallet -> wallet.coins.get(0).amount = 0);
+
+          locked.run(() -> assertThat(early.coins).extracting("amount").containsExactly(0, 2));
+        });
+  }
+
+  @Test
+  void arguments_inAList_areLookedUp() throws Exception {
+    inRequest(
+        () -> {
+          List<Coin> early = all(Coin.class);
+          meanwhile(() -> all(Coin.class).forEach(coin -> coin.amount = 7));
+
+          locked.with(early, () -> assertThat(early).extracting("amount").containsOnly(7));
+        });
+  }
+
+  @Test
+  void argument_whoseRowTheMethodUpdatesByAQuery_isNotRefused() throws Exception {
+    inRequest(
+        () -> {
+          Wallet early = wallet();
+          meanwhile(wallet -> wallet.balance = 5);
+          locked.with(early, () -> jdbc.update("UPDATE wallet SET balance = ?", early.balance + 1));
+        });
+
+    assertThat(stored(Wallet::balance)).isEqualTo(6);
+  }
+
+  @Test
+  void argument_whoseRowIsDeleted_isRefused() throws Exception {
+    inRequest(
+        () -> {
+          Person early = entities.find(Person.class, 2);
+          meanwhile(() -> jdbc.update("DELETE FROM person WHERE id = 2"));
+
+          assertRefused("Person#2 has been deleted", () -> locked.with(early, () -> {}));
+        });
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void write_withoutALookup_ofAChangedRow_isRefused(Way way) throws Exception {
+    inRequest(
+        () -> {
+          Wallet early = wallet();
+          meanwhile(wallet -> wallet.balance = 5);
+
+          assertRefused(
+              "Wallet#1 has changed in [balance]",
+              () -> controller.lock(way, () -> early.balance++));
+        });
+
+    assertThat(stored(Wallet::balance)).isEqualTo(5);
+  }
+
+  @Test
+  void write_thatIsFlushedAfterTheRelease_ofAChangedRow_isRefused() throws Exception {
+    inRequest(
+        () -> {
+          Wallet early = wallet();
+          locked.withoutTransaction(
+              () -> {
+                transaction.execute(status -> wallet());
+                early.balance++;
+              });
+          Runnable work =
+              () -> {
+                jdbc.queryForList("SELECT id FROM wallet"); // Takes a snapshot on MariaDB.
+                meanwhile(wallet -> wallet.balance = 5);
+              };
+
+          assertRefused(
+              "Wallet#1 has changed", () -> transaction.executeWithoutResult(status -> work.run()));
+        });
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void write_thatBeginsAfterTheRelease_isNotChecked(Way way) throws Exception {
+    inRequest(
+        () -> {
+          Wallet early = wallet();
+          controller.lock(way, () -> {});
+          meanwhile(wallet -> wallet.balance = 5);
+          transaction.executeWithoutResult(status -> wallet().note = "balance " + early.balance);
+        });
+
+    assertThat(this.<String>stored(wallet -> wallet.note)).isEqualTo("balance 0");
+  }
+
+  @Test
+  void lookup_afterOnePartOfAMultiLockIsReleased_isStillFresh() throws Exception {
+    inRequest(
+        () -> {
+          wallet();
+          meanwhile(wallet -> wallet.balance = 5);
+          try (Lease both = locks.multiLock(List.of("a", "wallet")).acquire()) {
+            both.parts().get(0).release();
+
+            assertThat(wallet().balance).isEqualTo(5);
+          }
+        });
+  }
+
+  @Test
+  void removal_withoutALookup_ofAChangedRow_isRefused() throws Exception {
+    inRequest(
+        () -> {
+          Person early = entities.find(Person.class, 2);
+          meanwhile(() -> entities.find(Person.class, 2).name = "new");
+
+          assertThatThrownBy(() -> locked.run(() -> entities.remove(early)))
+              .isInstanceOf(OptimisticLockException.class)
+              .hasMessageContaining("Person#2 has changed");
+        });
+  }
+
+  @Test
+  void merge_thatRepeatsTheOutdatedValues_isRefused() throws Exception {
+    inRequest(
+        () -> {
+          Person again = new Person();
+          again.id = 2;
+          again.name = entities.find(Person.class, 2).name;
+          meanwhile(() -> jdbc.update("DELETE FROM person WHERE id = 2"));
+
+          assertThatThrownBy(() -> locked.run(() -> entities.merge(again)))
+              .isInstanceOf(OptimisticLockException.class)
+              .hasMessageContaining("Person#2 has been deleted");
+        });
   }
 
   @Test
@@ -61,7 +258,10 @@ abstract class FreshEntitiesContract extends DepositContract {
                   .createQuery("from " + Coin.class.getName() + " order by id", Coin.class)
                   .getResultStream()) {
             List<Integer> seen = new ArrayList<>();
-            coins.forEach(coin -> locked.withoutTransaction(() -> seen.add(coin.id)));
+            coins.forEach(
+                coin ->
+                    locked.withoutTransaction(
+                        () -> seen.add(entities.find(Coin.class, coin.id).id)));
 
             assertThat(seen).containsExactly(1, 2);
           }
@@ -72,9 +272,9 @@ abstract class FreshEntitiesContract extends DepositContract {
   void changedRow_isNotWrittenBack() throws Exception {
     inRequest(
         () -> {
-          wallet().coins.size();
-          meanwhile(wallet -> wallet.balance = addCoin(wallet, 3).amount);
-          locked.withoutTransaction(() -> {});
+          wallet();
+          meanwhile(wallet -> wallet.balance = 3);
+          locked.run(this::wallet);
 
           assertThat(statementsOf(() -> transaction.executeWithoutResult(status -> {}))).isZero();
         });
@@ -86,7 +286,7 @@ abstract class FreshEntitiesContract extends DepositContract {
         () -> {
           Wallet early = wallet();
           meanwhile(wallet -> wallet.balance = 5);
-          locked.run(() -> {});
+          locked.run(this::wallet);
 
           assertThat(List.of(early.doubled, early.balanceAtLoad)).containsExactly(10, 5);
         });
@@ -100,18 +300,18 @@ abstract class FreshEntitiesContract extends DepositContract {
           assertThat(proxy.balance()).isZero();
           meanwhile(wallet -> wallet.balance = 5);
 
-          locked.run(() -> assertThat(proxy.balance()).isEqualTo(5));
+          locked.with(proxy, () -> assertThat(proxy.balance()).isEqualTo(5));
         });
   }
 
   @Test
-  void changedRow_ofAReadOnlyEntity_isSeen() throws Exception {
+  void changedRow_ofAReadOnlyEntity_isLeftAlone() throws Exception {
     inRequest(
         () -> {
           entities.unwrap(Session.class).setReadOnly(wallet(), true);
           meanwhile(wallet -> wallet.balance = 5);
 
-          locked.run(() -> assertThat(wallet().balance).isEqualTo(5));
+          locked.run(() -> assertThat(wallet().balance).isZero());
         });
   }
 
@@ -139,7 +339,9 @@ abstract class FreshEntitiesContract extends DepositContract {
           wallet();
           meanwhile(() -> entities.find(Savings.class, 2).interest = 3);
 
-          locked.run(() -> assertThat(early.interest).isEqualTo(3));
+          locked.run(() -> all(Wallet.class));
+
+          assertThat(early.interest).isEqualTo(3);
         });
   }
 
@@ -153,7 +355,7 @@ abstract class FreshEntitiesContract extends DepositContract {
           List<Seat> seats = all(Seat.class);
           meanwhile(() -> all(Share.class).forEach(share -> share.amount = 3));
           meanwhile(() -> all(Seat.class).forEach(seat -> seat.price = 4));
-          locked.run(() -> {});
+          locked.run(() -> List.of(Share.class, Seat.class).forEach(this::all));
 
           assertThat(shares).extracting("amount").containsExactly(3, 3);
           assertThat(seats).extracting("price").containsExactly(4, 4);
@@ -173,7 +375,7 @@ abstract class FreshEntitiesContract extends DepositContract {
                 entities.find(Document.class, 0).share = all(Share.class).get(0);
                 entities.find(Document.class, 0).seat = all(Seat.class).get(0);
               });
-          locked.run(() -> {});
+          locked.with(early, () -> {});
 
           assertThat(List.of(early.share, early.share.id.person, early.seat))
               .allMatch(entities::contains);
@@ -186,7 +388,7 @@ abstract class FreshEntitiesContract extends DepositContract {
         () -> {
           Wallet early = wallet();
           meanwhile(wallet -> wallet.holder = entities.find(Person.class, 2));
-          locked.run(() -> {});
+          locked.run(this::wallet);
 
           assertThat(early.holder.name()).isEqualTo("person 2");
         });
@@ -204,7 +406,7 @@ abstract class FreshEntitiesContract extends DepositContract {
                 entities.persist(card);
               });
 
-          locked.run(() -> assertThat(early.card.wallet).isSameAs(early));
+          locked.run(() -> assertThat(wallet().card.wallet).isSameAs(early));
         });
   }
 
@@ -214,7 +416,7 @@ abstract class FreshEntitiesContract extends DepositContract {
 
     inRequest(
         () -> {
-          assertThat(wallet().address.bells).containsExactly("front");
+          assertThat(wallet().address.city).isEqualTo("Bonn");
           meanwhile(
               wallet -> {
                 wallet.address.city = "Rome";
@@ -227,6 +429,39 @@ abstract class FreshEntitiesContract extends DepositContract {
 
     assertThat(this.<Set<String>>stored(wallet -> Set.copyOf(wallet.address.bells)))
         .containsExactlyInAnyOrder("front", "back", "person 2");
+  }
+
+  @Test
+  void changedEmbeddable_whoseFormerObjectIsChanged_isRefused() throws Exception {
+    meanwhile(wallet -> wallet.address = address("Bonn"));
+
+    inRequest(
+        () -> {
+          Address early = wallet().address;
+          meanwhile(wallet -> wallet.address.city = "Rome");
+          Runnable work =
+              () -> {
+                wallet();
+                early.city += " Nord";
+              };
+
+          assertRefused("Wallet#1 was changed after a lookup", () -> locked.run(work));
+          locked.run(() -> wallet().balance++);
+        });
+  }
+
+  @Test
+  void changedHashCode_ofAnElementOfASet_isRefused() throws Exception {
+    meanwhile(wallet -> addStamp(wallet, null));
+
+    inRequest(
+        () -> {
+          assertThat(wallet().stamps).hasSize(1);
+          meanwhile(
+              () -> entities.find(Stamp.class, 0).made = Instant.ofEpochSecond(1_700_000_000));
+
+          assertRefused("Wallet.stamps no longer finds it", () -> locked.run(this::wallet));
+        });
   }
 
   @Test
@@ -260,40 +495,73 @@ abstract class FreshEntitiesContract extends DepositContract {
                 entities.find(Document.class, 0).scan = longer;
               });
 
-          locked.run(() -> assertThat(early.text + lengthOf(early.scan)).isEqualTo("new2"));
+          locked.with(early, () -> assertThat(early.text + lengthOf(early.scan)).isEqualTo("new2"));
         });
   }
 
-  @Test
-  void changedCollectionOfEntities_keepsBothHoldersChanges() throws Exception {
+  @ParameterizedTest
+  @MethodSource("changesOfCollections")
+  void changedCollection_isRefusedByALookupAndStaysAsItIs(Consumer<Wallet> change)
+      throws Exception {
+    meanwhile(wallet -> List.of("a", "b").forEach(step -> addToCollections(wallet, step)));
+
     inRequest(
         () -> {
-          List<Coin> early = wallet().coins;
-          assertThat(early).hasSize(2);
-          meanwhile(
-              wallet -> {
-                wallet.coins.remove(0);
-                addCoin(wallet, 3);
-              });
-          locked.run(
-              () -> {
-                assertThat(early).extracting("id").containsExactly(2, 3);
-                early.remove(1);
-                addCoin(wallet(), 4);
-              });
-        });
+          Wallet early = wallet();
+          List.of(early.coins, early.tags, early.rates, early.steps, early.users)
+              .forEach(Hibernate::initialize);
+          String before =
+              List.of(early.coins, early.tags, early.rates, early.steps, early.users).toString();
+          meanwhile(change);
 
-    assertThat(jdbc.queryForList("SELECT id FROM coin", Integer.class)).containsOnly(2, 4);
+          assertRefused("#1 has other rows", () -> locked.withoutTransaction(this::wallet));
+          assertThat(List.of(early.coins, early.tags, early.rates, early.steps, early.users))
+              .hasToString(before);
+        });
+  }
+
+  static Stream<Named<Consumer<Wallet>>> changesOfCollections() {
+    return Stream.of(
+        named("new child", wallet -> addCoin(wallet, 3)),
+        named("removed child", wallet -> wallet.coins.remove(0)),
+        named("set", wallet -> wallet.tags.add("c")),
+        named("map", wallet -> wallet.rates.put("sum", 9)),
+        named("order of a list", wallet -> Collections.reverse(wallet.steps)),
+        named("many-to-many", wallet -> wallet.users.add(wallet.holder)));
   }
 
   @Test
-  void changedCollectionsOfValues_keepBothHoldersChanges() throws Exception {
+  void newChild_thatTheRequestHasLoadedAfterItsParentsCollection_isRefused() throws Exception {
+    inRequest(
+        () -> {
+          assertThat(wallet().coins).hasSize(2);
+          meanwhile(wallet -> addCoin(wallet, 3));
+          assertThat(all(Coin.class)).hasSize(3);
+
+          assertRefused("Wallet.coins#1", () -> locked.run(this::wallet));
+        });
+  }
+
+  @Test
+  void changedBag_withTheSameDistinctElements_isRefused() throws Exception {
+    meanwhile(wallet -> wallet.labels.addAll(List.of("a", "a", "b")));
+
+    inRequest(
+        () -> {
+          Hibernate.initialize(wallet().labels);
+          meanwhile(wallet -> wallet.labels.set(wallet.labels.indexOf("a"), "b"));
+
+          assertRefused("Wallet.labels#1", () -> locked.run(this::wallet));
+        });
+  }
+
+  @Test
+  void changedCollections_thatAreLoadedUnderTheLock_keepBothHoldersChanges() throws Exception {
     meanwhile(wallet -> addToCollections(wallet, "a"));
 
     inRequest(
         () -> {
           Wallet early = wallet();
-          List.of(early.tags, early.rates, early.steps).forEach(Hibernate::initialize);
           meanwhile(wallet -> addToCollections(wallet, "b"));
           locked.run(() -> addToCollections(early, "c"));
         });
@@ -312,49 +580,44 @@ abstract class FreshEntitiesContract extends DepositContract {
     wallet.steps.add(step);
   }
 
-  @Test
-  void changedSortedSetAndIdBag_keepBothHoldersChanges() throws Exception {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void changedSortedSetOrIdBag_isRefused(boolean isSet) throws Exception {
     save(new Document());
-    Consumer<String> sign =
-        name -> {
-          entities.find(Document.class, 0).authors.add(name);
-          entities.find(Document.class, 0).remarks.add(name);
-        };
 
     inRequest(
         () -> {
-          transaction.executeWithoutResult(status -> sign.accept("c"));
-          meanwhile(() -> sign.accept("a"));
+          Function<Document, Collection<String>> names =
+              document -> isSet ? document.authors : document.remarks;
+          Consumer<String> sign = name -> names.apply(entities.find(Document.class, 0)).add(name);
+          transaction.executeWithoutResult(status -> sign.accept("a"));
           locked.run(() -> sign.accept("b"));
+          meanwhile(() -> sign.accept("c"));
 
-          assertThat(entities.find(Document.class, 0).authors).containsExactly("a", "b", "c");
-          assertThat(entities.find(Document.class, 0).remarks).hasSize(3);
+          assertRefused("#0 has other rows", () -> locked.run(() -> sign.accept("d")));
         });
-
-    assertThat(jdbc.queryForList("SELECT remarks FROM document_remarks", String.class))
-        .containsExactlyInAnyOrder("a", "b", "c");
   }
 
   @Test
-  void changedManyToMany_isSeen() throws Exception {
+  void write_withoutALookup_ofAChangedCollection_isRefused() throws Exception {
     inRequest(
         () -> {
-          assertThat(wallet().users).isEmpty();
-          meanwhile(wallet -> wallet.users.add(entities.find(Person.class, 2)));
+          Wallet early = wallet();
+          assertThat(early.steps).isEmpty();
+          meanwhile(wallet -> wallet.steps.add("other"));
 
-          locked.run(
-              () -> assertThat(wallet().users).containsExactly(entities.find(Person.class, 2)));
+          assertRefused("Wallet.steps#1", () -> locked.run(() -> early.steps.add("mine")));
         });
   }
 
   @Test
-  void changedOrder_ofAnOrderedCollection_isSeen() throws Exception {
+  void changedOrder_ofAnOrderedCollection_isRefused() throws Exception {
     inRequest(
         () -> {
           assertThat(wallet().coins).hasSize(2);
           meanwhile(wallet -> wallet.coins.get(0).amount = 9);
 
-          locked.run(() -> assertThat(wallet().coins).extracting("id").containsExactly(2, 1));
+          assertRefused("Wallet.coins#1 has another order", () -> locked.run(this::wallet));
         });
   }
 
@@ -366,7 +629,7 @@ abstract class FreshEntitiesContract extends DepositContract {
         () -> {
           for (Coin coin : wallet().coins) {
             meanwhile(wallet -> addCoin(wallet, 10 + coin.id));
-            locked.run(() -> visited.add(coin.id));
+            locked.run(() -> visited.add(entities.find(Coin.class, coin.id).id));
           }
         });
 
@@ -379,9 +642,8 @@ abstract class FreshEntitiesContract extends DepositContract {
         () -> {
           entities.unwrap(Session.class).enableFilter("above").setParameter("least", 1);
           assertThat(wallet().coins).hasSize(1);
-          meanwhile(wallet -> addCoin(wallet, 3));
 
-          locked.run(() -> assertThat(wallet().coins).extracting("id").containsExactly(2, 3));
+          locked.run(() -> assertThat(wallet().coins).extracting("id").containsExactly(2));
         });
   }
 
@@ -403,9 +665,7 @@ abstract class FreshEntitiesContract extends DepositContract {
           Wallet early = wallet();
           meanwhile(wallet -> entities.remove(wallet));
 
-          assertThatThrownBy(() -> locked.run(() -> early.balance++))
-              .isInstanceOf(OptimisticLockingFailureException.class)
-              .hasMessageContainingAll("Wallet#1", "Load the entity under the lock");
+          assertRefused("Wallet#1 has been deleted", () -> locked.run(() -> early.balance++));
           locked.run(() -> entities.find(Person.class, 2).name = "after the failure");
         });
   }
@@ -430,61 +690,13 @@ abstract class FreshEntitiesContract extends DepositContract {
     assertThat(entities.find(Person.class, 2).name).isEqualTo("later");
   }
 
-  /** Row-level security can hide a row from the comparison, and show it to the transaction. */
-  private Person personThatTheComparisonHasMissed() {
-    Person early = entities.find(Person.class, 2);
-    meanwhile(() -> jdbc.update("UPDATE person SET hidden = 1 WHERE id = 2"));
-    locked.withoutTransaction(() -> {});
-    meanwhile(() -> jdbc.update("UPDATE person SET hidden = 0 WHERE id = 2"));
-    return early;
-  }
-
-  @Test
-  void missedRow_whoseEntityIsChangedAndMerged_isSaved() throws Exception {
-    inRequest(
-        () -> {
-          Person early = personThatTheComparisonHasMissed();
-          early.name = "mine";
-          locked.run(() -> entities.merge(early));
-        });
-
-    assertThat(entities.find(Person.class, 2).name).isEqualTo("mine");
-  }
-
-  @Test
-  void missedRow_whoseEarlierEntityIsChangedBesideANewOne_failsTheCommit() throws Exception {
-    inRequest(
-        () -> {
-          Person early = personThatTheComparisonHasMissed();
-          early.name = "mine";
-
-          assertThatThrownBy(() -> locked.run(() -> entities.find(Person.class, 2)))
-              .isInstanceOf(OptimisticLockingFailureException.class);
-        });
-  }
-
-  @Test
-  void deletedRow_canBeInsertedAgain() throws Exception {
-    inRequest(
-        () -> {
-          assertThat(entities.getReference(Wallet.class, 1).balance()).isZero();
-          meanwhile(wallet -> entities.remove(wallet));
-          Wallet again = new Wallet();
-          again.id = 1;
-          again.balance = 4;
-          locked.run(() -> entities.persist(again));
-        });
-
-    assertThat(stored(Wallet::balance)).isEqualTo(4);
-  }
-
   @Test
   void deletedRow_withACascade_leavesTheOtherEntityManaged() throws Exception {
     inRequest(
         () -> {
           Wallet early = entities.find(Coin.class, 1).wallet;
           meanwhile(wallet -> wallet.coins.remove(0));
-          locked.run(() -> early.balance++);
+          locked.run(() -> early.balance += entities.find(Coin.class, 1) == null ? 1 : 0);
         });
 
     assertThat(stored(Wallet::balance)).isOne();
@@ -507,7 +719,7 @@ abstract class FreshEntitiesContract extends DepositContract {
         () -> {
           Person person = entities.find(Person.class, 2);
           locked.run(() -> person.hidden = 1);
-          locked.run(() -> person.hidden = 0);
+          locked.run(() -> entities.find(Person.class, 2).hidden = 0);
         });
 
     assertThat(entities.find(Person.class, 2)).isNotNull();
@@ -523,13 +735,28 @@ abstract class FreshEntitiesContract extends DepositContract {
           assertThat(early.coins).isEmpty();
           meanwhile(() -> entities.find(Purse.class, 0).balance++);
 
-          assertThatThrownBy(() -> locked.run(() -> early.balance++))
+          assertThatThrownBy(() -> locked.run(() -> entities.find(Purse.class, 0).balance++))
               .isInstanceOf(OptimisticLockingFailureException.class);
         });
   }
 
   @Test
-  void versionedEntity_seesTheCollectionThatItsVersionDoesNotCover() throws Exception {
+  void versionedEntity_whoseRowHasChangedWithoutItsVersion_isNotWritten() throws Exception {
+    save(new Purse());
+
+    inRequest(
+        () -> {
+          Purse early = entities.find(Purse.class, 0);
+          meanwhile(() -> jdbc.update("UPDATE purse SET balance = 5"));
+
+          assertRefused(
+              "Purse#0 has changed in [balance]", () -> locked.run(() -> early.balance++));
+        });
+  }
+
+  @Test
+  void versionedEntity_withAChangedCollectionThatItsVersionDoesNotCover_isRefused()
+      throws Exception {
     save(new Purse());
 
     inRequest(
@@ -538,7 +765,7 @@ abstract class FreshEntitiesContract extends DepositContract {
           assertThat(early.coins).isEmpty();
           meanwhile(() -> entities.find(Coin.class, 1).purse = entities.find(Purse.class, 0));
 
-          locked.run(() -> assertThat(early.coins).hasSize(1));
+          assertRefused("Purse.coins#0", () -> locked.with(early, () -> {}));
         });
   }
 
@@ -549,7 +776,7 @@ abstract class FreshEntitiesContract extends DepositContract {
           Purse purse = savePurseWithReceipt();
           meanwhile(() -> entities.find(Receipt.class, 0).amount = 5);
 
-          locked.run(() -> assertThat(purse.receipts.get(0).amount).isEqualTo(5));
+          locked.with(purse, () -> assertThat(purse.receipts.get(0).amount).isEqualTo(5));
         });
   }
 
@@ -559,7 +786,7 @@ abstract class FreshEntitiesContract extends DepositContract {
         () -> {
           Wallet early = wallet();
           meanwhile(wallet -> wallet.balance++);
-          locked.run(() -> {});
+          locked.run(this::wallet);
 
           assertThat(List.of(early.holder, early.coins)).noneMatch(Hibernate::isInitialized);
           assertThat(early.holder.name()).isEqualTo("person 1");
@@ -575,14 +802,14 @@ abstract class FreshEntitiesContract extends DepositContract {
         () -> {
           wallet().note = "mine";
           wallet().tags.add("mine");
-          locked.run(() -> {});
+          locked.run(this::wallet);
         });
 
     assertThat(this.<String>stored(wallet -> wallet.note + wallet.tags)).isEqualTo("mine[mine]");
   }
 
   @Test
-  void unsavedChange_besideJsonAndALocator_isSaved() throws Exception {
+  void write_besideJsonAndALocator_needsALookup() throws Exception {
     Document document = new Document();
     document.layout = new Model.Layout();
     document.scan = new SerialBlob(new byte[1]);
@@ -590,33 +817,28 @@ abstract class FreshEntitiesContract extends DepositContract {
 
     inRequest(
         () -> {
-          transaction.execute(status -> entities.find(Document.class, 0)).title = "mine";
-          locked.run(() -> {});
+          Supplier<Document> find =
+              () -> transaction.execute(status -> entities.find(Document.class, 0));
+          Document early = find.get();
+          assertRefused(
+              "Document#0 has changed in [scan]", () -> locked.run(() -> early.title = "lost"));
+
+          Document argument = find.get();
+          locked.with(argument, () -> argument.title = "mine");
         });
 
     assertThat(jdbc.queryForObject("SELECT title FROM document", String.class)).isEqualTo("mine");
   }
 
   @Test
-  void unsavedChange_isNotSavedByTheComparison() throws Exception {
+  void unsavedChange_isNotSavedByALookup() throws Exception {
     inRequest(
         () -> {
           wallet().note = "only for the view";
-          locked.withoutTransaction(() -> {});
+          locked.withoutTransaction(this::wallet);
         });
 
     assertThat(this.<String>stored(wallet -> wallet.note)).isNull();
-  }
-
-  @Test
-  void flushMode_isTheSameAfterTheComparison() throws Exception {
-    inRequest(
-        () -> {
-          wallet().note = "mine";
-          locked.withoutTransaction(() -> {});
-
-          assertThat(entities.getFlushMode()).isEqualTo(FlushModeType.AUTO);
-        });
   }
 
   @Test
@@ -625,7 +847,7 @@ abstract class FreshEntitiesContract extends DepositContract {
         () -> {
           wallet().coins.get(0).amount = 7;
           meanwhile(wallet -> wallet.balance++);
-          locked.run(() -> {});
+          locked.run(this::wallet);
         });
 
     assertThat(entities.find(Coin.class, 1).amount).isEqualTo(7);
@@ -639,10 +861,11 @@ abstract class FreshEntitiesContract extends DepositContract {
               status -> {
                 wallet().changed = Instant.ofEpochSecond(1_700_000_000, 123_456_789);
                 wallet().fee = new BigDecimal("11.8881");
+                wallet().times.add(wallet().changed);
                 wallet().balance = 3;
               });
           wallet().note = "mine";
-          locked.run(() -> {});
+          locked.run(this::wallet);
         });
 
     assertThat(this.<String>stored(wallet -> wallet.note)).isEqualTo("mine");
@@ -656,10 +879,9 @@ abstract class FreshEntitiesContract extends DepositContract {
           wallet().note = "mine";
           meanwhile(wallet -> wallet.balance++);
 
-          assertThatIllegalStateException()
-              .isThrownBy(() -> controller.lock(way, () -> wallet().balance++))
-              .withMessageContainingAll("Wallet#1 has an unsaved change", "Pass IDs");
-          assertThat(wallet().coins).as("the view still loads lazily").hasSize(2);
+          assertRefused(
+              "Wallet#1 has an unsaved change",
+              () -> controller.lock(way, () -> wallet().balance++));
         });
 
     assertThat(locks.admin().localLeases()).isEmpty();
@@ -675,7 +897,7 @@ abstract class FreshEntitiesContract extends DepositContract {
           wallet().note = "mine";
           meanwhile(wallet -> wallet.fee = new BigDecimal("11.90"));
 
-          assertThatIllegalStateException().isThrownBy(() -> locked.run(() -> {}));
+          assertRefused("Wallet#1 has changed in [fee]", () -> locked.run(() -> {}));
         });
   }
 
@@ -686,7 +908,7 @@ abstract class FreshEntitiesContract extends DepositContract {
           wallet().note = "mine";
           meanwhile(wallet -> entities.remove(wallet));
 
-          assertRefused("its row has been deleted");
+          assertRefused("Wallet#1 has been deleted", () -> locked.run(() -> {}));
         });
   }
 
@@ -697,7 +919,7 @@ abstract class FreshEntitiesContract extends DepositContract {
           wallet().tags.add("mine");
           meanwhile(wallet -> wallet.tags.add("other"));
 
-          assertRefused("Wallet.tags#1");
+          assertRefused("Wallet.tags#1", () -> locked.run(() -> {}));
         });
   }
 
@@ -708,7 +930,7 @@ abstract class FreshEntitiesContract extends DepositContract {
           wallet().steps = new ArrayList<>(wallet().steps);
           meanwhile(wallet -> wallet.steps.add("other"));
 
-          assertRefused("Wallet.steps#1");
+          assertRefused("Wallet.steps#1", () -> locked.run(() -> {}));
         });
   }
 
@@ -720,40 +942,39 @@ abstract class FreshEntitiesContract extends DepositContract {
 
     inRequest(
         () -> {
-          entities.find(Document.class, 0);
-          locked.run(() -> {});
+          Document early = entities.find(Document.class, 0);
+          locked.with(early, () -> {});
           meanwhile(() -> entities.find(Document.class, 0).pages[0]++);
 
-          assertRefused("Document.pages#0");
+          assertRefused("Document.pages#0", () -> locked.with(early, () -> {}));
         });
   }
 
   @Test
-  void deletedRow_thatAVersionedEntityWouldInsertAgain_refusesTheCall() throws Exception {
+  void deletedRow_thatAVersionedEntityStillRefersTo_isRefused() throws Exception {
     inRequest(
         () -> {
           savePurseWithReceipt();
           meanwhile(() -> entities.find(Purse.class, 0).receipts.clear());
 
-          assertRefused("Receipt#0 has been deleted");
+          assertRefused("Receipt#0 has been deleted", () -> locked.run(() -> all(Purse.class)));
         });
   }
 
   @Test
-  void call_withoutEarlierEntities_executesNoStatement() throws Exception {
-    inRequest(() -> assertThat(statementsOf(() -> locked.withoutTransaction(() -> {}))).isZero());
-  }
-
-  @Test
-  void call_afterOnlyVersionedEntitiesAndProxies_executesNoStatement() throws Exception {
+  void lookup_ofAVersionedEntityOrAProxy_executesNoStatement() throws Exception {
     save(new Purse());
 
     inRequest(
         () -> {
-          entities.find(Purse.class, 0);
-          entities.getReference(Wallet.class, 1);
+          Runnable lookups =
+              () -> {
+                entities.find(Purse.class, 0);
+                entities.getReference(Wallet.class, 1);
+              };
+          lookups.run();
 
-          assertThat(statementsOf(() -> locked.withoutTransaction(() -> {}))).isZero();
+          assertThat(statementsOf(() -> locked.withoutTransaction(lookups))).isZero();
         });
   }
 
@@ -763,29 +984,42 @@ abstract class FreshEntitiesContract extends DepositContract {
         () -> {
           wallet();
 
-          assertThat(statementsOf(() -> locked.read(() -> locked.permit(() -> {})))).isZero();
+          assertThat(statementsOf(() -> locked.read(() -> locked.permit(this::wallet)))).isZero();
         });
   }
 
   @ParameterizedTest
   @EnumSource
-  void acquisition_comparesOnce(Way way) throws Exception {
+  void lookups_underOneLock_readTheRowOnce(Way way) throws Exception {
     inRequest(
         () -> {
-          entities.find(Person.class, 1);
+          Runnable lookup = () -> entities.find(Person.class, 1);
+          lookup.run();
+          Runnable work =
+              () -> {
+                lookup.run();
+                entities.find(Person.class, 1).name = "new";
+              };
 
-          assertThat(statementsOf(() -> controller.lock(way, () -> {}))).isOne();
+          assertThat(statementsOf(() -> controller.lock(way, work)))
+              .as("a read and an update")
+              .isEqualTo(2);
         });
   }
 
   @Test
-  void nestedCall_forTheSameLock_doesNotCompareAgain() throws Exception {
+  void nestedCall_forTheSameLock_doesNotReadAgain() throws Exception {
     inRequest(
         () -> {
-          entities.find(Person.class, 1);
+          Runnable lookup = () -> entities.find(Person.class, 1);
+          lookup.run();
+          Runnable work =
+              () -> {
+                locked.run(lookup);
+                locked.run(lookup);
+              };
 
-          assertThat(statementsOf(() -> locked.withoutTransaction(() -> locked.run(() -> {}))))
-              .isOne();
+          assertThat(statementsOf(() -> locked.withoutTransaction(work))).isOne();
         });
   }
 
@@ -805,7 +1039,13 @@ abstract class FreshEntitiesContract extends DepositContract {
 
   @Test
   void permittedLocks_insideATransaction_executeNoStatement() throws Exception {
-    Runnable both = () -> locked.permitted(() -> locks.reentrantLock("file").lock());
+    Runnable both =
+        () ->
+            locked.permitted(
+                () -> {
+                  locks.reentrantLock("file").lock();
+                  wallet();
+                });
 
     inRequest(
         () -> {
@@ -831,7 +1071,7 @@ abstract class FreshEntitiesContract extends DepositContract {
   }
 
   @Test
-  void call_after300EntitiesWithCollections_executesOneStatementForEachKind() throws Exception {
+  void lookup_of300EntitiesWithCollections_executesOneStatementForEachKind() throws Exception {
     transaction.executeWithoutResult(
         status -> {
           for (int id = 2; id <= 300; id++) {
@@ -844,26 +1084,13 @@ abstract class FreshEntitiesContract extends DepositContract {
 
     inRequest(
         () -> {
-          entities
-              .createQuery("FROM Wallet w LEFT JOIN FETCH w.card LEFT JOIN FETCH w.tags")
-              .getResultList();
+          List<?> wallets =
+              entities
+                  .createQuery("FROM Wallet w LEFT JOIN FETCH w.card LEFT JOIN FETCH w.tags")
+                  .getResultList();
 
-          assertThat(statementsOf(() -> locked.withoutTransaction(() -> {}))).isEqualTo(2);
+          assertThat(statementsOf(() -> locked.with(wallets, () -> {}))).isEqualTo(2);
         });
-  }
-
-  private void assertRefused(String problem) {
-    assertThatIllegalStateException()
-        .isThrownBy(() -> locked.run(() -> {}))
-        .withMessageContainingAll("Lock 'wallet' is refused", problem);
-  }
-
-  private void save(Object entity) {
-    transaction.executeWithoutResult(status -> entities.persist(entity));
-  }
-
-  private <T> List<T> all(Class<T> type) {
-    return entities.createQuery("FROM " + type.getSimpleName(), type).getResultList();
   }
 
   private void saveSharesAndSeats() {
@@ -886,13 +1113,6 @@ abstract class FreshEntitiesContract extends DepositContract {
     purse.receipts.add(new Receipt());
     save(purse);
     return purse;
-  }
-
-  private static Address address(String city) {
-    Address address = new Address();
-    address.city = city;
-    address.bells.add("front");
-    return address;
   }
 
   private static long lengthOf(Blob blob) {

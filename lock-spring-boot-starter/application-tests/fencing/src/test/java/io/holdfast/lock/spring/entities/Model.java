@@ -10,6 +10,8 @@ import jakarta.persistence.Embedded;
 import jakarta.persistence.EmbeddedId;
 import jakarta.persistence.Entity;
 import jakarta.persistence.FetchType;
+import jakarta.persistence.GeneratedValue;
+import jakarta.persistence.GenerationType;
 import jakarta.persistence.Id;
 import jakarta.persistence.IdClass;
 import jakarta.persistence.Inheritance;
@@ -44,6 +46,7 @@ import org.hibernate.annotations.Filter;
 import org.hibernate.annotations.FilterDef;
 import org.hibernate.annotations.Formula;
 import org.hibernate.annotations.JdbcTypeCode;
+import org.hibernate.annotations.NaturalId;
 import org.hibernate.annotations.ParamDef;
 import org.hibernate.annotations.SQLRestriction;
 import org.hibernate.annotations.SortNatural;
@@ -89,7 +92,12 @@ final class Model {
     @ElementCollection Set<String> tags = new HashSet<>();
     @ElementCollection Map<String, Integer> rates = new HashMap<>();
     @ElementCollection @OrderColumn List<String> steps = new ArrayList<>();
+    @ElementCollection List<String> labels = new ArrayList<>();
+    @ElementCollection Set<Instant> times = new HashSet<>();
     @ManyToMany Set<Person> users = new HashSet<>();
+
+    @OneToMany(mappedBy = "wallet", cascade = CascadeType.ALL, orphanRemoval = true)
+    Set<Stamp> stamps = new HashSet<>();
 
     @PostLoad
     void derive() {
@@ -111,6 +119,7 @@ final class Model {
   @Embeddable
   static class Address {
     String city;
+    Instant since;
 
     @ManyToOne(fetch = FetchType.LAZY)
     Person landlord;
@@ -173,6 +182,42 @@ final class Model {
     Purse purse;
   }
 
+  /** An element whose hash code depends on its attributes. */
+  @Entity(name = "Stamp")
+  static class Stamp {
+    @Id int id;
+    Instant made;
+    @ManyToOne Wallet wallet;
+
+    @Override
+    public boolean equals(Object other) {
+      return other instanceof Stamp stamp && stamp.id == id && Objects.equals(stamp.made, made);
+    }
+
+    @Override
+    public int hashCode() {
+      return Objects.hash(id, made);
+    }
+  }
+
+  /** A parent that loads all its children. */
+  @Entity(name = "Book")
+  static class Book {
+    @Id int id;
+
+    @OneToMany(mappedBy = "book", fetch = FetchType.EAGER)
+    List<Page> pages = new ArrayList<>();
+  }
+
+  /** A child that loads its parent. */
+  @Entity(name = "Page")
+  static class Page {
+    @Id int id;
+    @NaturalId int code;
+    int words;
+    @ManyToOne Book book;
+  }
+
   /** An entity with a version. */
   @Entity(name = "Purse")
   static class Purse {
@@ -181,11 +226,24 @@ final class Model {
     int balance;
 
     @OneToMany(mappedBy = "purse")
+    List<Slip> slips = new ArrayList<>();
+
+    @OneToMany(mappedBy = "purse")
     List<Coin> coins = new ArrayList<>();
 
     @OneToMany(cascade = CascadeType.ALL, orphanRemoval = true)
     @JoinColumn(name = "purse_id", nullable = false)
     List<Receipt> receipts = new ArrayList<>();
+  }
+
+  /** An element whose ID the database generates. */
+  @Entity(name = "Slip")
+  static class Slip {
+    @Id
+    @GeneratedValue(strategy = GenerationType.IDENTITY)
+    Integer id;
+
+    @ManyToOne Purse purse;
   }
 
   /** An element that does not know its owner. */

@@ -6,13 +6,16 @@ import io.holdfast.lock.spring.LockKind;
 import io.holdfast.lock.spring.entities.Model.Wallet;
 import jakarta.persistence.EntityManager;
 import java.util.List;
+import java.util.concurrent.Callable;
 import java.util.concurrent.locks.Lock;
+import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
 import org.springframework.transaction.annotation.Propagation;
 import org.springframework.transaction.annotation.Transactional;
 import org.springframework.transaction.support.TransactionTemplate;
+import org.springframework.web.bind.annotation.ModelAttribute;
 import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RequestAttribute;
@@ -21,7 +24,11 @@ import org.springframework.web.bind.annotation.RestController;
 /** A web application with Spring Boot's defaults, which include open-in-view. */
 @Configuration(proxyBeanMethods = false)
 @EnableAutoConfiguration
-@Import({WalletApplication.Locked.class, WalletApplication.Controller.class})
+@Import({
+  WalletApplication.Locked.class,
+  WalletApplication.Controller.class,
+  WalletApplication.TaskController.class
+})
 class WalletApplication {
 
   /** The ways to lock. */
@@ -40,6 +47,12 @@ class WalletApplication {
     @DistributedLock("wallet")
     @Transactional
     public void run(Runnable work) {
+      work.run();
+    }
+
+    @DistributedLock("wallet")
+    @Transactional
+    public void with(Object argument, Runnable work) {
       work.run();
     }
 
@@ -128,9 +141,51 @@ class WalletApplication {
       }
     }
 
+    @PostMapping("/deposit/argument")
+    public void depositToArgument() {
+      Wallet wallet = entities.find(Wallet.class, 1);
+      locked.with(wallet, () -> wallet.balance++);
+    }
+
+    /** Changes the wallet under the lock, but saves it only after the release. */
+    @PostMapping("/deposit/late")
+    public void depositAndSaveLater() {
+      entities.find(Wallet.class, 1);
+      locked.withoutTransaction(() -> entities.find(Wallet.class, 1).balance++);
+      transaction.executeWithoutResult(status -> {});
+    }
+
+    @PostMapping("/deposit/task")
+    public Callable<Boolean> depositInTask() {
+      entities.find(Wallet.class, 1);
+      return () -> {
+        locked.run(() -> entities.find(Wallet.class, 1).balance++);
+        return true;
+      };
+    }
+
     @PostMapping("/run")
     public void run(@RequestAttribute("work") Request work) throws Exception {
       work.run();
+    }
+  }
+
+  /** Holds its lock on one thread, and uses the request's entities on another. */
+  @RestController
+  static class TaskController {
+
+    @Autowired private EntityManager entities;
+    @Autowired private TransactionTemplate transaction;
+
+    @ModelAttribute
+    public void beforeTheLock() {
+      entities.find(Wallet.class, 1);
+    }
+
+    @PostMapping("/deposit/locked-task")
+    @DistributedLock("wallet")
+    public Callable<Boolean> deposit() {
+      return () -> transaction.execute(status -> entities.find(Wallet.class, 1).balance++ >= 0);
     }
   }
 

@@ -1,0 +1,106 @@
+package io.holdfast.lock.spring.internal.jpa;
+
+import io.holdfast.lock.spring.internal.transaction.JpaSession;
+import jakarta.persistence.EntityManager;
+import jakarta.persistence.Query;
+import jakarta.persistence.StoredProcedureQuery;
+import jakarta.persistence.Tuple;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Method;
+import java.lang.reflect.Proxy;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.hibernate.query.NativeQuery;
+import org.hibernate.query.SelectionQuery;
+import org.jspecify.annotations.Nullable;
+import org.springframework.aop.support.AopUtils;
+import org.springframework.beans.DirectFieldAccessor;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+import org.springframework.util.ClassUtils;
+import org.springframework.util.ReflectionUtils;
+
+/**
+ * Reports what an entity manager and its queries return. That takes a proxy, because Hibernate has
+ * no event for a query that returns an entity which the session already has.
+ */
+record LookupProxy(SessionWatch watch, Object target) implements InvocationHandler {
+
+  /** Returns the watch of an entity manager; null if no lock has installed one. */
+  static @Nullable SessionWatch watchOf(EntityManager manager) {
+    return Proxy.isProxyClass(manager.getClass())
+            && Proxy.getInvocationHandler(manager) instanceof LookupProxy handler
+        ? handler.watch
+        : null;
+  }
+
+  /** Keeps Spring's holder, because an asynchronous request binds that object to other threads. */
+  static void install(JpaSession bound, SessionWatch watch) {
+    Object holder = TransactionSynchronizationManager.getResource(bound.factory());
+    new DirectFieldAccessor(Objects.requireNonNull(holder))
+        .setPropertyValue("entityManager", proxy(watch, bound.manager()));
+  }
+
+  private static Object proxy(SessionWatch watch, Object target) {
+    ClassLoader loader = target.getClass().getClassLoader();
+    Class<?>[] interfaces = ClassUtils.getAllInterfacesForClass(target.getClass(), loader);
+    return Proxy.newProxyInstance(loader, interfaces, new LookupProxy(watch, target));
+  }
+
+  @Override
+  public @Nullable Object invoke(Object proxy, Method method, Object[] arguments) throws Throwable {
+    if (ReflectionUtils.isEqualsMethod(method)) {
+      return proxy == arguments[0];
+    }
+    if (method.getName().equals("unwrap") && arguments[0] == null) {
+      return target; // Spring Data gets the target of each query's proxy in this way.
+    }
+    Object result = AopUtils.invokeJoinpointUsingReflection(target, method, arguments);
+    if (result == null) {
+      return null;
+    }
+    return switch (method.getName()) {
+      case "unwrap", "getDelegate" -> result;
+      case "find", "get", "load" -> watch.find(result);
+      case "loadOptional" -> ((Optional<?>) result).map(watch::find);
+      case "getReference",
+          "findMultiple",
+          "multiLoad",
+          "getResultList",
+          "list",
+          "getSingleResult",
+          "getSingleResultOrNull",
+          "uniqueResult",
+          "uniqueResultOptional" ->
+          lookUp(result);
+      case "getResultStream", "stream" -> ((Stream<?>) result).map(this::lookUp);
+      default ->
+          result == target ? proxy : isWatched(method, result) ? proxy(watch, result) : result;
+    };
+  }
+
+  /**
+   * Returns whether a result is a query, or one of Hibernate's lookups by ID or natural ID. The
+   * rows of a native query need not be those of the entity's table.
+   */
+  private boolean isWatched(Method method, Object result) {
+    boolean isQuery = result instanceof Query || result instanceof SelectionQuery;
+    return (isQuery || method.getReturnType().getName().endsWith("LoadAccess"))
+        && !(result instanceof NativeQuery || result instanceof StoredProcedureQuery)
+        && watch.isLocked();
+  }
+
+  private @Nullable Object lookUp(@Nullable Object result) {
+    Object value = result instanceof Optional<?> optional ? optional.orElse(null) : result;
+    List<@Nullable Object> found = new ArrayList<>();
+    for (Object row : value instanceof List<?> rows ? rows : Arrays.asList(value)) {
+      Object columns = row instanceof Tuple tuple ? tuple.toArray() : row;
+      found.addAll(Arrays.asList(columns instanceof Object[] all ? all : new Object[] {row}));
+    }
+    watch.lookUp(found);
+    return result;
+  }
+}
