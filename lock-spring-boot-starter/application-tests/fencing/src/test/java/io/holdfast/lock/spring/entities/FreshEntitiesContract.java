@@ -123,6 +123,55 @@ abstract class FreshEntitiesContract extends WithoutRivalContract {
   }
 
   @Test
+  void lazyLoading_ofABatchOfCollections_seesTheChangedRowsInEach() throws Exception {
+    saveSecondWallet();
+
+    inRequest(
+        () -> {
+          entities.unwrap(Session.class).setFetchBatchSize(10);
+          Wallet first = entities.find(Coin.class, 1).wallet;
+          Wallet second = entities.find(Coin.class, 3).wallet;
+          meanwhile(() -> entities.find(Coin.class, 3).amount = 7);
+
+          locked.run(
+              () -> {
+                assertThat(first.coins).hasSize(2);
+                assertThat(Hibernate.isInitialized(second.coins)).isTrue();
+                assertThat(second.coins).extracting("amount").containsExactly(7);
+              });
+        });
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void loading_ofABatchOfProxies_seesTheChangedRowsThatEachRefersTo(boolean isLazy)
+      throws Exception {
+    saveSecondWallet();
+
+    inRequest(
+        () -> {
+          entities.unwrap(Session.class).setFetchBatchSize(10);
+          all(Wallet.class);
+          Coin first = entities.getReference(Coin.class, 1);
+          Coin second = entities.getReference(Coin.class, 3);
+          meanwhile(() -> entities.find(Wallet.class, 2).balance = 5);
+
+          locked.run(
+              () -> {
+                Hibernate.initialize(isLazy ? first : entities.find(Coin.class, 1));
+                assertThat(Hibernate.unproxy(second, Coin.class).wallet.balance).isEqualTo(5);
+              });
+        });
+  }
+
+  private void saveSecondWallet() {
+    Wallet second = new Wallet();
+    second.id = 2;
+    addCoin(second, 3);
+    save(second);
+  }
+
+  @Test
   void arguments_inAList_areLookedUp() throws Exception {
     inRequest(
         () -> {
