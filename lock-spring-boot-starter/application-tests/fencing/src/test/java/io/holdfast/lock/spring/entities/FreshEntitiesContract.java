@@ -299,6 +299,24 @@ abstract class FreshEntitiesContract extends WithoutRivalContract {
   }
 
   @Test
+  void merge_ofAnEarlierEntityThatIsSetToItsOutdatedValue_isRefused() throws Exception {
+    inRequest(
+        () -> {
+          Wallet early = wallet();
+          meanwhile(wallet -> wallet.balance = 5);
+          Runnable reset =
+              () -> {
+                early.balance = 0;
+                entities.merge(early);
+              };
+
+          assertThatThrownBy(() -> locked.run(reset))
+              .isInstanceOf(OptimisticLockException.class)
+              .hasMessageContaining("Wallet#1 has changed in [balance]");
+        });
+  }
+
+  @Test
   void streamOfResults_staysOpen() throws Exception {
     inRequest(
         () -> {
