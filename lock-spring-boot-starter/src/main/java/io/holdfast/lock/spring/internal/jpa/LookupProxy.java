@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.hibernate.ScrollableResults;
 import org.hibernate.query.NativeQuery;
 import org.hibernate.query.SelectionQuery;
 import org.jspecify.annotations.Nullable;
@@ -64,7 +65,8 @@ record LookupProxy(SessionWatch watch, Object target) implements InvocationHandl
     }
     return switch (method.getName()) {
       case "unwrap", "getDelegate" -> result;
-      case "find", "get", "load" -> watch.find(result);
+      case "find", "get", "load" ->
+          target instanceof ScrollableResults ? lookUp(result) : watch.find(result);
       case "loadOptional" -> ((Optional<?>) result).map(watch::find);
       case "getReference",
           "findMultiple",
@@ -83,11 +85,14 @@ record LookupProxy(SessionWatch watch, Object target) implements InvocationHandl
   }
 
   /**
-   * Returns whether a result is a query, or one of Hibernate's lookups by ID or natural ID. The
-   * rows of a native query need not be those of the entity's table.
+   * Returns whether a result is a query, its cursor, or one of Hibernate's lookups by ID or natural
+   * ID. The rows of a native query need not be those of the entity's table.
    */
   private boolean isWatched(Method method, Object result) {
-    boolean isQuery = result instanceof Query || result instanceof SelectionQuery;
+    boolean isQuery =
+        result instanceof Query
+            || result instanceof SelectionQuery
+            || result instanceof ScrollableResults;
     return (isQuery || method.getReturnType().getName().endsWith("LoadAccess"))
         && !(result instanceof NativeQuery || result instanceof StoredProcedureQuery)
         && watch.isLocked();
@@ -98,7 +103,8 @@ record LookupProxy(SessionWatch watch, Object target) implements InvocationHandl
     List<@Nullable Object> found = new ArrayList<>();
     for (Object row : value instanceof List<?> rows ? rows : Arrays.asList(value)) {
       Object columns = row instanceof Tuple tuple ? tuple.toArray() : row;
-      found.addAll(Arrays.asList(columns instanceof Object[] all ? all : new Object[] {row}));
+      found.add(row);
+      found.addAll(Values.loadedElementsOf(columns));
     }
     watch.lookUp(found);
     return result;

@@ -85,6 +85,25 @@ abstract class FreshEntitiesContract extends WithoutRivalContract {
             "tuple",
             jpa ->
                 jpa.createQuery("SELECT w, 1 FROM Wallet w", Tuple.class).getSingleResult().get(0)),
+        named(
+            "map",
+            jpa -> {
+              String query = "SELECT new map(w AS it) FROM Wallet w";
+              return ((Map<?, ?>) jpa.createQuery(query).getSingleResult()).get("it");
+            }),
+        named(
+            "lists",
+            jpa -> {
+              String query = "SELECT new list(w, 1) FROM Wallet w";
+              return ((List<?>) jpa.createQuery(query).getResultList().get(0)).get(0);
+            }),
+        named(
+            "scroll",
+            jpa -> {
+              try (var rows = jpa.unwrap(Session.class).createQuery(all, Wallet.class).scroll()) {
+                return rows.next() ? rows.get() : null;
+              }
+            }),
         named("reference of a result", jpa -> jpa.find(Coin.class, 1).wallet),
         named(
             "Hibernate's query",
