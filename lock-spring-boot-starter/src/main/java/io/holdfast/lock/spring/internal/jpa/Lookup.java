@@ -63,6 +63,11 @@ final class Lookup {
     return deleted;
   }
 
+  /** Returns whether a lookup by ID must not find the entity. */
+  boolean isMissing(@Nullable EarlierEntity entity) {
+    return copies.isKnownToBeDeleted(entity) || copies.mayBeDeleted(entity);
+  }
+
   /** Reads one level of references at a time, because an update may replace a reference. */
   void run(Collection<?> results) {
     results.forEach(result -> reach(result, /* withCollections= */ true));
@@ -127,7 +132,7 @@ final class Lookup {
     for (EarlierEntity entity : entities) {
       if (copies.isKnownToBeDeleted(entity)) {
         deleted.add(entity);
-      } else if (needsRead(entity)) {
+      } else if (needsRead(entity) && !copies.mayBeDeleted(entity)) {
         update(entity);
       }
     }

@@ -19,6 +19,7 @@ import io.holdfast.lock.spring.entities.Model.Seat;
 import io.holdfast.lock.spring.entities.Model.Share;
 import io.holdfast.lock.spring.entities.Model.ShareId;
 import io.holdfast.lock.spring.entities.Model.Stamp;
+import io.holdfast.lock.spring.entities.Model.Voucher;
 import io.holdfast.lock.spring.entities.Model.Wallet;
 import io.holdfast.lock.spring.entities.WalletApplication.Way;
 import jakarta.persistence.EntityManager;
@@ -796,6 +797,23 @@ abstract class FreshEntitiesContract extends WithoutRivalContract {
           meanwhile(() -> entities.find(Person.class, 2).hidden = 1);
 
           locked.run(() -> assertThat(entities.find(Person.class, 2)).isNull());
+        });
+  }
+
+  @Test
+  void rowThatAnotherHolderHasRemovedByAnUpdate_isNotFound() throws Exception {
+    save(new Voucher());
+
+    inRequest(
+        () -> {
+          entities.find(Voucher.class, 0);
+          meanwhile(() -> entities.remove(entities.find(Voucher.class, 0)));
+
+          locked.run(
+              () -> {
+                assertThat(entities.find(Voucher.class, 0)).isNull();
+                assertThat(entities.find(Voucher.class, 0)).as("the second time").isNull();
+              });
         });
   }
 

@@ -48,6 +48,7 @@ import org.hibernate.annotations.Formula;
 import org.hibernate.annotations.JdbcTypeCode;
 import org.hibernate.annotations.NaturalId;
 import org.hibernate.annotations.ParamDef;
+import org.hibernate.annotations.SQLDelete;
 import org.hibernate.annotations.SQLRestriction;
 import org.hibernate.annotations.SortNatural;
 import org.hibernate.type.SqlTypes;
@@ -160,6 +161,18 @@ final class Model {
     String name() {
       return name;
     }
+  }
+
+  /** An entity whose removal changes no column that an update writes. */
+  @Entity(name = "Voucher")
+  @SQLDelete(sql = "UPDATE voucher SET used = 1 WHERE id = ?")
+  @SQLRestriction("used is null")
+  static class Voucher {
+    @Id int id;
+    int amount;
+
+    @Column(insertable = false, updatable = false)
+    Integer used;
   }
 
   /** The owning side of a one-to-one association. */
