@@ -3,6 +3,7 @@ package io.holdfast.lock.spring.internal.jpa;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.IdentityHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.hibernate.Hibernate;
@@ -125,6 +126,14 @@ final class EarlierEntities {
   @Nullable EarlierEntity get(@Nullable Object entityOrProxy) {
     EarlierEntity entity = byInstance.get(Values.loadedTargetOf(entityOrProxy));
     return entity != null && entity.has(context.getEntry(entity.instance())) ? entity : null;
+  }
+
+  /** Returns the entities whose updates still need a check. */
+  List<EarlierEntity> unconfirmedChanges() {
+    return byInstance.values().stream()
+        .filter(each -> !isConfirmed(each) && get(each.instance()) == each)
+        .filter(EarlierEntity::hasUnsavedChange)
+        .toList();
   }
 
   boolean isRead(Object entityOrCollection) {

@@ -304,6 +304,23 @@ abstract class FreshEntitiesContract extends WithoutRivalContract {
   }
 
   @Test
+  void writes_withoutALookup_whoseLastRowHasChanged_areRefused() throws Exception {
+    inRequest(
+        () -> {
+          Wallet early = wallet();
+          List<Coin> coins = List.copyOf(early.coins);
+          meanwhile(() -> entities.find(Coin.class, 2).amount = 7);
+          Runnable change =
+              () -> {
+                early.balance++;
+                coins.forEach(coin -> coin.amount++);
+              };
+
+          assertRefused("Coin#2 has changed in [amount]", () -> locked.run(change));
+        });
+  }
+
+  @Test
   void merge_thatRepeatsTheOutdatedValues_isRefused() throws Exception {
     inRequest(
         () -> {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.lock.spring.entities.Model.Page;
 import io.holdfast.lock.spring.entities.Model.Person;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
@@ -75,6 +76,20 @@ class FreshEntitiesTest extends FreshEntitiesContract {
 
     assertThat(pages.getLoadCount() - before).isBetween(2_000L, 3_000L);
     assertThat(jdbc.queryForObject("SELECT sum(words) FROM page", Integer.class)).isEqualTo(1000);
+  }
+
+  @Test
+  void flush_of1000EarlierEntities_checksThemInBatches() throws Exception {
+    inRequest(
+        () -> {
+          loadPersons(1_000);
+          List<Person> early = all(Person.class);
+
+          long statements =
+              statementsOf(() -> locked.run(() -> early.forEach(person -> person.name = "new")));
+
+          assertThat(statements).isEqualTo(1_000 + 1 + 2);
+        });
   }
 
   @Test
