@@ -142,13 +142,17 @@ abstract class FreshEntitiesContract extends WithoutRivalContract {
         });
   }
 
-  @Test
-  void lazyLoading_ofABatchOfCollections_seesTheChangedRowsInEach() throws Exception {
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void lazyLoading_ofABatchOfCollections_seesTheChangedRowsInEach(boolean bySubselect)
+      throws Exception {
     saveSecondWallet();
 
     inRequest(
         () -> {
-          entities.unwrap(Session.class).setFetchBatchSize(10);
+          entities.unwrap(Session.class).setFetchBatchSize(bySubselect ? 1 : 10);
+          entities.unwrap(Session.class).setSubselectFetchingEnabled(bySubselect);
+          all(Wallet.class);
           Wallet first = entities.find(Coin.class, 1).wallet;
           Wallet second = entities.find(Coin.class, 3).wallet;
           meanwhile(() -> entities.find(Coin.class, 3).amount = 7);
