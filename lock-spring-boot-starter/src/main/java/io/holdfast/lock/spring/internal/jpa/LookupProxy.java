@@ -15,6 +15,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.hibernate.ScrollableResults;
+import org.hibernate.Session;
 import org.hibernate.query.NativeQuery;
 import org.hibernate.query.SelectionQuery;
 import org.jspecify.annotations.Nullable;
@@ -64,7 +65,8 @@ record LookupProxy(SessionWatch watch, Object target) implements InvocationHandl
       return null;
     }
     return switch (method.getName()) {
-      case "unwrap", "getDelegate" -> result;
+      case "getDelegate" -> result;
+      case "unwrap" -> result == target && isForLookups((Class<?>) arguments[0]) ? proxy : result;
       case "find", "get", "load" ->
           target instanceof ScrollableResults ? lookUp(result) : watch.find(result);
       case "loadOptional" -> ((Optional<?>) result).map(watch::find);
@@ -82,6 +84,13 @@ record LookupProxy(SessionWatch watch, Object target) implements InvocationHandl
       default ->
           result == target ? proxy : isWatched(method, result) ? proxy(watch, result) : result;
     };
+  }
+
+  /** Whoever asks for another type gets Hibernate's own object, which its SPI may need. */
+  private static boolean isForLookups(Class<?> type) {
+    return type == Session.class
+        || type == org.hibernate.query.Query.class
+        || type == SelectionQuery.class;
   }
 
   /**

@@ -42,6 +42,7 @@ import java.util.stream.Stream;
 import javax.sql.rowset.serial.SerialBlob;
 import org.hibernate.Hibernate;
 import org.hibernate.Session;
+import org.hibernate.query.SelectionQuery;
 import org.junit.jupiter.api.Named;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -49,6 +50,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.dao.OptimisticLockingFailureException;
+import org.springframework.orm.jpa.EntityManagerProxy;
 
 /**
  * What happens to each kind of data that a request has loaded before its lock, if another holder
@@ -105,6 +107,16 @@ abstract class FreshEntitiesContract extends WithoutRivalContract {
                 return rows.next() ? rows.get() : null;
               }
             }),
+        named(
+            "unwrapped query",
+            jpa -> jpa.createQuery(all).unwrap(SelectionQuery.class).uniqueResult()),
+        named(
+            "session of the thread, as getCurrentSession gets it",
+            jpa ->
+                ((EntityManagerProxy) jpa)
+                    .getTargetEntityManager()
+                    .unwrap(Session.class)
+                    .find(Wallet.class, 1)),
         named("reference of a result", jpa -> jpa.find(Coin.class, 1).wallet),
         named(
             "Hibernate's query",
