@@ -16,6 +16,9 @@ public final class EnhancedModel {
   /** A ride. */
   public interface Billable {
 
+    /** Loads its tariff, and returns the price. */
+    int quote();
+
     /** Adds the price of its tariff. */
     void bill();
   }

@@ -15,7 +15,12 @@ class Ride implements EnhancedModel.Billable {
   Tariff tariff;
 
   @Override
+  public int quote() {
+    return tariff.price();
+  }
+
+  @Override
   public void bill() {
-    price += tariff.price();
+    price += quote();
   }
 }

@@ -341,21 +341,26 @@ class PersistenceUnitsTest {
     execute(
         database,
         "CREATE TABLE ride (id INT PRIMARY KEY, tariff_id INT, price INT) AS SELECT 1, 1, 0");
+    execute(database, "INSERT INTO ride VALUES (0, NULL, 0)");
     Unit unit = new Unit(database, Map.of(), EnhancedModel.load());
 
     inRequest(
         () -> {
+          unit.entities
+              .createQuery("FROM Ride WHERE id = 0")
+              .getSingleResult(); // Rides come first.
           EnhancedModel.Billable ride =
               unit.entities
-                  .createQuery("FROM Ride r JOIN FETCH r.tariff", EnhancedModel.Billable.class)
+                  .createQuery("FROM Ride WHERE id = 1", EnhancedModel.Billable.class)
                   .getSingleResult();
           assertThat(ride).isInstanceOf(SelfDirtinessTracker.class);
+          assertThat(ride.quote()).isEqualTo(700);
           locked.inTransaction(ride, ride::bill);
-          assertThat(number(database, "SELECT price FROM ride")).isEqualTo(700);
+          assertThat(number(database, "SELECT price FROM ride WHERE id = 1")).isEqualTo(700);
 
           execute(database, "UPDATE ride SET price = price + 1");
           locked.inTransaction(ride, ride::bill);
-          assertThat(number(database, "SELECT price FROM ride")).isEqualTo(1401);
+          assertThat(number(database, "SELECT price FROM ride WHERE id = 1")).isEqualTo(1401);
         });
   }
 
