@@ -10,6 +10,7 @@ import org.hibernate.Hibernate;
 import org.hibernate.engine.spi.EntityEntry;
 import org.hibernate.engine.spi.PersistenceContext;
 import org.hibernate.event.spi.EventSource;
+import org.hibernate.metamodel.MappingMetamodel;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -133,6 +134,18 @@ final class EarlierEntities {
     return byInstance.values().stream()
         .filter(each -> !isConfirmed(each) && get(each.instance()) == each)
         .filter(EarlierEntity::hasUnsavedChange)
+        .toList();
+  }
+
+  /** Returns the entities of these types that a lookup would read again. */
+  List<EarlierEntity> unreadOf(List<Class<?>> types) {
+    MappingMetamodel model = session.getFactory().getMappingMetamodel();
+    return types.stream()
+        .filter(model::isEntityClass)
+        .flatMap(
+            type -> byInstance.values().stream().filter(each -> type.isInstance(each.instance())))
+        .filter(each -> !isRead(each) && get(each.instance()) == each)
+        .filter(each -> each.isModifiable() && !each.isVersioned())
         .toList();
   }
 

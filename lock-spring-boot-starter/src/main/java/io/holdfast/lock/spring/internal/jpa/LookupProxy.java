@@ -13,6 +13,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.hibernate.ScrollableResults;
 import org.hibernate.Session;
@@ -30,6 +31,9 @@ import org.springframework.util.ReflectionUtils;
  * no event for a query that returns an entity which the session already has.
  */
 record LookupProxy(SessionWatch watch, Object target) implements InvocationHandler {
+
+  private static final Pattern EXECUTES_QUERY =
+      Pattern.compile("getResult(List|Stream)|getSingleResult.*|uniqueResult.*|list|stream|scroll");
 
   /** Returns the watch of an entity manager; null if no lock has installed one. */
   static @Nullable SessionWatch watchOf(EntityManager manager) {
@@ -63,6 +67,9 @@ record LookupProxy(SessionWatch watch, Object target) implements InvocationHandl
     Object result = AopUtils.invokeJoinpointUsingReflection(target, method, arguments);
     if (result == null) {
       return null;
+    }
+    if (EXECUTES_QUERY.matcher(method.getName()).matches()) {
+      watch.requireCurrentEntitiesOf(ConstructorArguments.typesOf(target));
     }
     return switch (method.getName()) {
       case "getDelegate" -> result;

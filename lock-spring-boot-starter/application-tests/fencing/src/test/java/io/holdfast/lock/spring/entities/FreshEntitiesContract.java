@@ -208,6 +208,21 @@ abstract class FreshEntitiesContract extends WithoutRivalContract {
   }
 
   @Test
+  void query_whoseConstructorGetsAnEntityWithAChangedRow_isRefused() throws Exception {
+    String query = "SELECT new %s(w) FROM Wallet w".formatted(Model.Summary.class.getName());
+    Runnable summarize = () -> entities.createQuery(query).getResultList();
+
+    inRequest(
+        () -> {
+          wallet();
+          locked.run(summarize);
+          meanwhile(wallet -> wallet.balance = 5);
+
+          assertRefused("Wallet#1 has changed in [balance]", () -> locked.run(summarize));
+        });
+  }
+
+  @Test
   void arguments_inAList_areLookedUp() throws Exception {
     inRequest(
         () -> {

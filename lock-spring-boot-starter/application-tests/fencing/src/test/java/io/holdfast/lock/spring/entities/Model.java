@@ -110,6 +110,15 @@ final class Model {
     }
   }
 
+  /** The result of a query, which copies from an entity. */
+  public static final class Summary {
+    final int balance;
+
+    public Summary(Wallet wallet) {
+      balance = wallet.balance;
+    }
+  }
+
   /** A subclass with a table of its own. */
   @Entity(name = "Savings")
   static class Savings extends Wallet {
