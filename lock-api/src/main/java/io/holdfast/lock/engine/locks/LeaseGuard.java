@@ -9,6 +9,8 @@ import io.holdfast.lock.engine.runtime.CallerListener;
 import java.lang.ref.WeakReference;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Refuses the commits of a thread that relies on a lost lease. A lease does not belong to a thread,
@@ -24,8 +26,8 @@ import java.util.List;
  * </pre>
  *
  * <p>Outside {@code withLease}, a fixed lease may have been left to expire, and the thread may
- * already serve other requests. So its expiry refuses nothing. Any other loss refuses only the next
- * commit, and only if the lease was still valid when that transaction began.
+ * already serve other requests. So it guards only the next writing transaction, with those within
+ * it, and only if the lease was still valid when that transaction began.
  */
 final class LeaseGuard implements CallerListener.Guard {
 
@@ -39,12 +41,16 @@ final class LeaseGuard implements CallerListener.Guard {
     CERTAIN
   }
 
+  private static final BooleanSupplier OVER = () -> true;
+
   private final HoldCounts holds;
 
   /** Weak, because a lease that is dropped without a release is detected by its collection. */
   private final List<WeakReference<LeaseHandle>> parts = new ArrayList<>(1);
 
-  private boolean guardsFixedLease = true;
+  /** Whether the transaction that a fixed lease guards is over; null until it has begun. */
+  private @Nullable BooleanSupplier isNextOver;
+
   private boolean hasRefused;
 
   /** Creates the guard of a lease that this thread has just acquired. */
@@ -70,8 +76,10 @@ final class LeaseGuard implements CallerListener.Guard {
   }
 
   @Override
-  public void onBegin() {
-    guardsFixedLease = guardsFixedLease && reachable().stream().noneMatch(LeaseGuard::isLost);
+  public void onBegin(BooleanSupplier isCompleted) {
+    if (isNextOver == null) {
+      isNextOver = reachable().stream().anyMatch(LeaseGuard::isLost) ? OVER : isCompleted;
+    }
   }
 
   @Override
@@ -79,7 +87,9 @@ final class LeaseGuard implements CallerListener.Guard {
     List<LeaseHandle> all = reachable();
     LeaseHandle lost =
         all.stream().filter(part -> isLost(part) && mayRefuse(part)).findFirst().orElse(null);
-    guardsFixedLease = false;
+    if (isNextOver == null) {
+      isNextOver = OVER; // The lease was acquired within this transaction.
+    }
     LossReason reason = lost == null ? null : lost.managedLease().lossReason();
     if (lost != null && reason != null) {
       hasRefused = true;
@@ -108,7 +118,10 @@ final class LeaseGuard implements CallerListener.Guard {
     return lease.state() != LeaseState.RELEASED
         && switch (relianceOn(part)) {
           case NONE -> false;
-          case UNCERTAIN -> guardsFixedLease && lease.lossReason() != LossReason.EXPIRED;
+          case UNCERTAIN ->
+              isNextOver == null
+                  ? lease.lossReason() != LossReason.EXPIRED
+                  : !isNextOver.getAsBoolean();
           case LIKELY -> !hasRefused;
           case CERTAIN -> true;
         };

@@ -19,6 +19,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -69,6 +70,13 @@ class LeaseGuardTest implements CallerListener {
     runtime.advance(Duration.ofSeconds(11));
   }
 
+  /** Begins a transaction, which is completed when the result is set. */
+  private AtomicBoolean begin() {
+    AtomicBoolean isCompleted = new AtomicBoolean();
+    guard.onBegin(isCompleted::get);
+    return isCompleted;
+  }
+
   private void assertRefuses() {
     assertThatThrownBy(guard::beforeCommit).isInstanceOf(LeaseLostException.class);
   }
@@ -91,7 +99,7 @@ class LeaseGuardTest implements CallerListener {
   void bareLease_refusesOneCommit() throws InterruptedException {
     renewed.acquire();
     lose("a");
-    guard.onBegin();
+    begin();
 
     assertRefuses();
     assertEnded();
@@ -138,12 +146,45 @@ class LeaseGuardTest implements CallerListener {
   }
 
   @Test
-  void fixedLease_thatHasExpired_refusesNothing() throws InterruptedException {
+  void fixedLease_thatExpiresBeforeTheTransaction_refusesNothing() throws InterruptedException {
     fixed.acquire();
-    guard.onBegin();
+    runtime.advance(FIXED_TIME);
+    begin();
 
+    assertEnded();
+  }
+
+  @Test
+  void fixedLease_thatExpiresDuringTheNextTransaction_refusesItsCommit()
+      throws InterruptedException {
+    fixed.acquire();
+    begin();
     runtime.advance(FIXED_TIME);
 
+    assertRefuses();
+  }
+
+  @Test
+  void fixedLease_thatExpiresDuringALaterTransaction_refusesNothing() throws InterruptedException {
+    fixed.acquire();
+    begin().set(true);
+    begin();
+    runtime.advance(FIXED_TIME);
+
+    assertEnded();
+  }
+
+  @Test
+  void fixedLease_afterTheCommitOfAnInnerTransaction_stillGuardsTheOuterOne() {
+    renewed.asReentrantLock().lock(FIXED_TIME.toSeconds(), TimeUnit.SECONDS);
+    AtomicBoolean outer = begin();
+    AtomicBoolean inner = begin();
+    guard.beforeCommit();
+    inner.set(true);
+    runtime.advance(FIXED_TIME);
+
+    assertRefuses();
+    outer.set(true);
     assertEnded();
   }
 
@@ -151,7 +192,7 @@ class LeaseGuardTest implements CallerListener {
   void fixedLease_thatIsTakenAwayDuringTheTransaction_refusesItsCommit()
       throws InterruptedException {
     fixed.acquire();
-    guard.onBegin();
+    begin();
 
     lose("a");
 
@@ -164,7 +205,7 @@ class LeaseGuardTest implements CallerListener {
     fixed.acquire();
     lose("a");
 
-    guard.onBegin();
+    begin();
 
     assertEnded();
   }
@@ -185,7 +226,7 @@ class LeaseGuardTest implements CallerListener {
                 fixed.withLease(
                     held -> {
                       runtime.advance(FIXED_TIME);
-                      guard.onBegin();
+                      begin();
                       assertRefuses();
                       assertRefuses();
                     }))

@@ -4,6 +4,7 @@ import io.holdfast.lock.LeaseLostException;
 import io.holdfast.lock.engine.runtime.CallerListener.Guard;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** The guards of the mutexes and write locks that one thread has acquired in code. */
@@ -46,10 +47,10 @@ public final class ThreadGuards {
     }
   }
 
-  static void onBegin() {
+  static void onBegin(BooleanSupplier isCompleted) {
     ThreadGuards thread = CURRENT.get();
     if (thread != null) {
-      thread.guards.forEach(Guard::onBegin);
+      thread.guards.forEach(guard -> guard.onBegin(isCompleted));
     }
   }
 

@@ -10,6 +10,7 @@ import static org.awaitility.Awaitility.await;
 import io.holdfast.lock.Lease;
 import io.holdfast.lock.LeaseLostException;
 import io.holdfast.lock.LockClient;
+import io.holdfast.lock.ReentrantDistributedLock;
 import io.holdfast.lock.redis.RedisLocks;
 import io.holdfast.lock.spring.integration.HoldfastLockRegistry;
 import io.holdfast.lock.spring.internal.checks.Finding;
@@ -18,6 +19,7 @@ import io.holdfast.server.embedded.InMemoryRedis;
 import java.lang.ref.WeakReference;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Lock;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterAll;
@@ -367,5 +369,39 @@ class LocksInCodeTest {
     try (Lease lease = locks.lock("a").acquire()) {
       return lease;
     }
+  }
+
+  /** Redisson's usual form. */
+  private void underAFixedLease(Runnable work) throws InterruptedException {
+    ReentrantDistributedLock fixed = locks.reentrantLock("fixed");
+    assertThat(fixed.tryLock(60, 3, TimeUnit.SECONDS)).isTrue();
+    try {
+      work.run();
+    } finally {
+      if (fixed.isHeldByCurrentThread()) {
+        fixed.unlock();
+      }
+    }
+  }
+
+  @Test
+  void fixedLease_thatExpiresDuringItsTransaction_rollsItBack() {
+    app.reset();
+    Runnable slow =
+        () -> {
+          app.deposit();
+          bank.inNewTransaction(() -> {});
+          await()
+              .until(
+                  () ->
+                      locks.admin().localLeases().stream()
+                          .noneMatch(held -> held.lockName().equals("fixed")));
+        };
+
+    assertThatThrownBy(() -> underAFixedLease(() -> bank.inTransaction(slow)))
+        .isInstanceOf(LeaseLostException.class);
+
+    assertThat(app.balance()).isZero();
+    assertThatNoException().isThrownBy(() -> bank.inTransaction(app::deposit));
   }
 }
