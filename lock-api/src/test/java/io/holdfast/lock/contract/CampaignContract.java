@@ -57,10 +57,10 @@ public abstract class CampaignContract extends ContractKit {
       assertThat(second.terms).isEmpty();
     }
 
-    // The second candidate is elected only after the first one resigned.
+    // The second candidate is elected only after the first one has been notified.
     assertThat(awaitTerm(second, 1).fencingToken())
         .isGreaterThan(first.terms.get(0).fencingToken());
-    assertThat(first.losses).isEmpty();
+    assertThat(first.losses).hasSize(1);
   }
 
   @Test
