@@ -132,4 +132,13 @@ class LockOptionsTest {
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageStartingWith(message);
   }
+
+  @Test
+  void localHandover_withACountOfZero_switchesOffThatOfTheDefaults() {
+    LockOptions defaults = LockOptions.builder().localHandover(5, Duration.ofSeconds(1)).build();
+
+    LockOptions own = LockOptions.builder().localHandover(0, Duration.ZERO).build();
+
+    assertThat(own.withDefaults(defaults).maxLocalHandovers()).isZero();
+  }
 }

@@ -228,10 +228,10 @@ class LocalHandoverTest {
   }
 
   @ParameterizedTest
-  @ValueSource(ints = {0, 1_001})
+  @ValueSource(ints = {-1, 1_001})
   void count_outOfRange_throws(int count) {
     assertThatThrownBy(() -> LockOptions.builder().localHandover(count, FOR_A_MINUTE))
         .isInstanceOf(IllegalArgumentException.class)
-        .hasMessage("count must be 1..1000, was " + count);
+        .hasMessage("count must be 0..1000, was " + count);
   }
 }
