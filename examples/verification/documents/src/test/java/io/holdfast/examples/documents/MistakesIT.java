@@ -129,7 +129,7 @@ class MistakesIT {
 
   /** Checks that the page explains the kind of the refusal. */
   private static void assertListed(String kind, Throwable refusal) {
-    assertThat(refusal).hasMessageContaining("accepted-mistakes=" + kind + ":");
+    assertThat(refusal).hasMessageContaining("(" + kind + ")");
     assertThat(Repository.read(Repository.ROOT.resolve("docs/mistakes.md"))).contains("| `" + kind);
   }
 

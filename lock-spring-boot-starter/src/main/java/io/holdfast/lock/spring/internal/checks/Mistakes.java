@@ -130,15 +130,8 @@ public final class Mistakes {
     return isEnabled() && !accepts(finding);
   }
 
-  public boolean accepts(Finding finding) {
-    return accepted.contains(finding.id())
-        || accepted.contains(finding.placeId())
-        || acceptsLocks(finding.lockNames());
-  }
-
-  /** Returns the entries of {@code accepted-mistakes}. */
-  public List<String> accepted() {
-    return accepted;
+  private boolean accepts(Finding finding) {
+    return accepted.contains(finding.placeId()) || acceptsLocks(finding.lockNames());
   }
 
   /** Returns whether there are names, and each matches an accepted pattern. */
@@ -169,14 +162,14 @@ public final class Mistakes {
     ids.add(finding.id());
     String doubt =
         finding.lockNames().isEmpty() ? "" : ", for example because the lock protects no rows";
-    return "%s. %s. If it is harmless here%s, set holdfast.lock.accepted-mistakes=%s"
-        .formatted(finding.problem(), finding.cure(), doubt, String.join(",", ids));
+    return "%s. %s. If this mistake (%s) is harmless here%s, set holdfast.lock.accepted-mistakes=%s"
+        .formatted(finding.problem(), finding.cure(), finding.kind(), doubt, String.join(",", ids));
   }
 
   /** Returns the findings that have been logged, sorted by kind and place. */
   public List<Finding> findings() {
     return findings.values().stream()
-        .sorted(Comparator.comparing(Finding::id).thenComparingInt(Finding::line))
+        .sorted(Comparator.comparing(Finding::placeId).thenComparingInt(Finding::line))
         .toList();
   }
 }

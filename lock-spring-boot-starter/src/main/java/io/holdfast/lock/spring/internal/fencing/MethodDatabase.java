@@ -3,6 +3,7 @@ package io.holdfast.lock.spring.internal.fencing;
 import io.holdfast.lock.fencing.StaleFencingTokenException;
 import io.holdfast.lock.spring.internal.checks.Finding;
 import io.holdfast.lock.spring.internal.checks.Mistakes;
+import io.holdfast.lock.spring.internal.method.NamePattern;
 import io.holdfast.lock.spring.internal.transaction.JpaSession;
 import io.holdfast.lock.spring.internal.transaction.LockOrder;
 import io.holdfast.lock.spring.internal.transaction.TestTransactions;
@@ -54,7 +55,7 @@ record MethodDatabase(@Nullable DataSource source, Participation participation) 
                     "%s is fenced, but joins a transaction that has already executed a statement, so the next one will be refused"
                         .formatted(call.method()),
                     obstacle)
-                .ofLocks(call.lockNames()));
+                .ofLocks(call.lockNames(), NamePattern.guess(call.lockNames())));
       }
     } catch (SQLException e) {
       // The transaction is broken. If the method uses it, its first statement reports that.
@@ -88,7 +89,7 @@ record MethodDatabase(@Nullable DataSource source, Participation participation) 
                  + " it can overwrite another holder's update")
                 .formatted(call.method(), entity),
             "Put the fenced lock on the outermost transactional method")
-        .ofLocks(call.lockNames());
+        .ofLocks(call.lockNames(), NamePattern.guess(call.lockNames()));
   }
 
   /** Claims a database of which the named library has a cache, or warns that it cannot. */

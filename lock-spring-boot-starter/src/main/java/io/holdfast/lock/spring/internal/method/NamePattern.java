@@ -1,6 +1,9 @@
 package io.holdfast.lock.spring.internal.method;
 
+import java.util.List;
 import java.util.Locale;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * The names that one key of an annotation can give, as far as they are known before a call.
@@ -10,6 +13,25 @@ import java.util.Locale;
  * @param variable the part that the {@code *} stands for; empty if there is no key
  */
 public record NamePattern(String text, String variable) {
+
+  /** Limits the length of a message about a multi-lock whose names have nothing in common. */
+  private static final int MAX_GUESSES = 10;
+
+  /** What precedes a key: all segments without a digit, except the last segment. */
+  private static final Pattern BEFORE_KEY = Pattern.compile("[^:]+:(\\D*:)?|\\D*[-_./#](?=.*\\d)");
+
+  /** Guesses the patterns of names that no annotation declares, such as {@code token:*}. */
+  public static List<NamePattern> guess(List<String> names) {
+    return names.stream()
+        .map(
+            name -> {
+              Matcher prefix = BEFORE_KEY.matcher(name);
+              return new NamePattern(prefix.lookingAt() ? prefix.group() + "*" : name, "");
+            })
+        .distinct()
+        .limit(MAX_GUESSES)
+        .toList();
+  }
 
   static NamePattern of(String name, String key) {
     int start = key.indexOf("#{");

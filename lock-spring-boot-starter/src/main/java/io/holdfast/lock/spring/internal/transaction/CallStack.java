@@ -35,10 +35,12 @@ final class CallStack {
 
   /** Code between the methods of an application, whose lines say nothing about the application. */
   private static final Pattern LIBRARIES =
-      Pattern.compile(
-          "io\\.holdfast\\.lock\\.spring\\.internal\\.|org\\.aspectj\\.|org\\.springframework\\.(?!(.*\\.)?samples)");
+      Pattern.compile("io\\.holdfast\\.lock\\.spring\\.internal\\.|org\\.(aspectj|hibernate)\\.");
 
-  /** Limits the cost of a search, and the length of an ID. */
+  private static final Pattern SPRING =
+      Pattern.compile("org\\.springframework\\.(?!(.*\\.)?samples)");
+
+  /** Limits the cost of a search, and the length of a message. */
   private static final int MAX_CALLERS = 5;
 
   private static final Pattern METHOD = Pattern.compile("[\\p{L}\\w$.]+\\.\\p{L}[\\p{L}\\w$]*");
@@ -110,7 +112,12 @@ final class CallStack {
   }
 
   private static boolean isLibrary(StackWalker.StackFrame frame) {
-    return LIBRARIES.matcher(frame.getClassName()).lookingAt();
+    return LIBRARIES.matcher(frame.getClassName()).lookingAt() || isOfSpring(frame.getClassName());
+  }
+
+  /** Returns whether a class or a method is Spring's own. */
+  static boolean isOfSpring(String name) {
+    return SPRING.matcher(name).lookingAt();
   }
 
   /** Returns the method that has begun the active transaction; null if it is unknown. */

@@ -2,9 +2,9 @@ package io.holdfast.lock.spring.internal.transaction;
 
 import io.holdfast.lock.spring.internal.checks.CallSite;
 import io.holdfast.lock.spring.internal.checks.Finding;
+import io.holdfast.lock.spring.internal.method.NamePattern;
 import java.util.List;
 import java.util.Objects;
-import java.util.StringJoiner;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
  * Where the application acquires or releases a lock in code, within a transaction.
  *
  * @param site the line that calls the lock client
- * @param callers the lines between the owner and that line, innermost first. They tell the users of
- *     one helper apart
+ * @param callers the lines between the owner and that line, innermost first. They show who uses a
+ *     helper
  * @param owner the method that has begun the transaction
  */
 record LockCall(CallSite site, List<CallSite> callers, String owner) {
@@ -46,23 +46,9 @@ record LockCall(CallSite site, List<CallSite> callers, String owner) {
             : callers.stream()
                 .map(CallSite::toString)
                 .collect(Collectors.joining(", which is called from ", ". It is called from ", ""));
-    return new Finding(
-        kind,
-        place,
-        site.line(),
-        problem + calledFrom,
-        advice,
-        callers.isEmpty() ? place : path(),
-        lockNames,
-        /* isRefusable= */ true);
-  }
-
-  private String path() {
-    StringJoiner path = new StringJoiner("@").add(site.place());
-    callers.forEach(caller -> path.add(caller.place() + ":" + caller.line()));
-    if (!callers.get(callers.size() - 1).place().equals(owner)) {
-      path.add(owner);
-    }
-    return path.toString();
+    // Each line that calls a helper needs its own fix.
+    int line = callers.isEmpty() ? site.line() : callers.get(callers.size() - 1).line();
+    return new Finding(kind, place, line, problem + calledFrom, advice)
+        .ofLocks(lockNames, NamePattern.guess(lockNames));
   }
 }

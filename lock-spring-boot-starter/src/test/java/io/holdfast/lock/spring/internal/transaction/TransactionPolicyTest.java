@@ -13,8 +13,6 @@ import io.holdfast.lock.spring.internal.checks.Finding;
 import io.holdfast.lock.spring.internal.checks.Mistakes;
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.integration.transaction.PseudoTransactionManager;
 import org.springframework.transaction.annotation.Propagation;
 import org.springframework.transaction.annotation.Transactional;
@@ -94,7 +92,7 @@ class TransactionPolicyTest extends CallFixture {
   private void assertRefused(Runnable work) {
     assertThatIllegalStateException()
         .isThrownBy(work::run)
-        .withMessageContaining("=lock-in-transaction:");
+        .withMessageContaining("(lock-in-transaction)");
     assertAllReleased();
   }
 
@@ -254,16 +252,9 @@ class TransactionPolicyTest extends CallFixture {
     assertAllReleased();
   }
 
-  @ParameterizedTest
-  @ValueSource(
-      strings = {
-        "lock:*",
-        "lock-in-transaction:%1$s.mutex@%1$s.writes",
-        "snapshot-before-lock:%1$s.mutex@%1$s.writes",
-        "entity-before-lock:%1$s.mutex@%1$s.writes"
-      })
-  void acceptedMistake_keepsTheLockUntilTheCommit(String entry) {
-    Mistakes mistakes = use(MistakePolicy.FAIL, entry.formatted(METHODS));
+  @Test
+  void acceptedMistake_keepsTheLockUntilTheCommit() {
+    Mistakes mistakes = use(MistakePolicy.FAIL, "lock:*");
 
     methods.writes(mutex("a"));
 
@@ -290,5 +281,15 @@ class TransactionPolicyTest extends CallFixture {
     methods.writes(mutex("a"));
 
     assertThat(ends).containsExactly("commit a");
+  }
+
+  @Test
+  void refusal_offersTheDeclaredNameWithAStarForItsKey() {
+    assertThatIllegalStateException()
+        .isThrownBy(() -> methods.writes(mutex("ab")))
+        .withMessageEndingWith("accepted-mistakes=lock:*");
+    assertThatIllegalStateException()
+        .isThrownBy(() -> methods.writes(() -> methods.joins(NOTHING)))
+        .withMessageEndingWith("accepted-mistakes=lock:a");
   }
 }

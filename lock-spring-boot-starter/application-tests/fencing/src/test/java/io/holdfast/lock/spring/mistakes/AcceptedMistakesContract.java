@@ -3,14 +3,16 @@ package io.holdfast.lock.spring.mistakes;
 import static io.holdfast.lock.spring.mistakes.BankApplication.under;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.holdfast.lock.spring.internal.checks.Finding;
 import io.holdfast.lock.spring.mistakes.BankApplication.Access;
 import java.util.List;
-import java.util.concurrent.locks.Lock;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.transaction.PlatformTransactionManager;
+import org.springframework.transaction.support.TransactionTemplate;
 
 /** One helper serves a harmless lock on a cache and a lock on the stock, in one transaction. */
 abstract class AcceptedMistakesContract {
@@ -56,7 +58,7 @@ abstract class AcceptedMistakesContract {
             each ->
                 assertThat(each.problem())
                     .containsPattern("\\.order\\(AcceptedMistakesContract.java:\\d+\\)"));
-    assertThat(found.get(0).id()).isNotEqualTo(found.get(1).id());
+    assertThat(found).extracting(Finding::id).containsExactly("cache:*", "stock:*");
   }
 
   @Test
@@ -89,15 +91,16 @@ abstract class AcceptedMistakesContract {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"lock-in-transaction", "release-before-commit", "snapshot-before-lock"})
-  void entryWithoutLines_acceptsAllCallsOfTheHelperInThatTransaction(String kind) {
-    String entry =
-        "%s:%s.under@%s.inTransaction"
-            .formatted(kind, BankApplication.class.getName(), Bank.class.getName());
-
-    try (BankApplication app = accepting(entry)) {
-      assertThat(app.findingsOf(() -> order(app))).isEmpty();
-    }
+  @ValueSource(
+      strings = {
+        "lock-in-transaction:a.Locks.run@a.Shop.order:52",
+        "release-before-commit:a.Locks.run@a.Shop.order",
+        "snapshot-before-lock:a.Shop.order:52"
+      })
+  void entryWithACallerOrALine_failsTheStart(String entry) {
+    assertThatThrownBy(() -> accepting(entry))
+        .rootCause()
+        .hasMessageContainingAll(entry, "Replace it with the name of the lock");
   }
 
   @Test
@@ -109,33 +112,20 @@ abstract class AcceptedMistakesContract {
     }
   }
 
-  /** Locks in one method, and unlocks in another. */
-  private record Helper(Lock lock) {
-    void begin() {
-      lock.lock();
-    }
-
-    void end() {
-      lock.unlock();
-    }
+  private static void inOwnTransaction(BankApplication app) {
+    new TransactionTemplate(app.context.getBean(PlatformTransactionManager.class))
+        .executeWithoutResult(status -> app.locks.reentrantLock("own").lock());
   }
 
   @Test
-  void entryOfARelease_acceptsTheRequestOfTheSameHelper() {
-    String entry =
-        "release-before-commit:%s.end@%s.inTransaction"
-            .formatted(Helper.class.getName(), Bank.class.getName());
-
-    try (BankApplication app = accepting(entry)) {
-      Helper cache = new Helper(app.locks.reentrantLock("cache:1"));
-      Runnable work =
-          () -> {
-            cache.begin();
-            cache.end();
-            withLock(app, "stock:1");
-          };
-
-      assertOnlyTheStockIsRefused(app, () -> app.bank.inTransaction(work));
+  void placeOfALockInCode_isAcceptedOnlyByAnEntryOfItsKind() {
+    String place = AcceptedMistakesContract.class.getName() + ".inOwnTransaction";
+    try (BankApplication app = accepting("release-before-commit:" + place)) {
+      assertThatIllegalStateException().isThrownBy(() -> inOwnTransaction(app));
+    }
+    try (BankApplication app = accepting("lock-in-transaction:" + place)) {
+      assertThat(app.findingsOf(() -> inOwnTransaction(app))).isEmpty();
+      app.locks.reentrantLock("own").unlock();
     }
   }
 }

@@ -101,7 +101,7 @@ class LocksInCodeTest {
         .containsOnlyOnce("requests lock")
         .containsPattern(
             "haveOneWarning\\(LocksInCodeTest.java:\\d+\\) requests lock 'order:0' inside" + " its")
-        .contains("mistakes=lock-in-transaction:" + HERE + ".manyNames_haveOneWarning");
+        .contains("accepted-mistakes=order:*");
   }
 
   @Test
@@ -403,5 +403,22 @@ class LocksInCodeTest {
 
     assertThat(app.balance()).isZero();
     assertThatNoException().isThrownBy(() -> bank.inTransaction(app::deposit));
+  }
+
+  @Test
+  void advice_namesTheFormsThatTheAnnotationServes_andNoClassOfSpring() {
+    TransactionTemplate ofRepository = template();
+    ofRepository.setName(
+        "org.springframework.data.jpa.repository.support.SimpleJpaRepository.save");
+
+    List<Finding> found =
+        app.findingsOf(() -> ofRepository.executeWithoutResult(status -> under(lock, () -> {})));
+
+    assertThat(found)
+        .extracting(Finding::cure)
+        .singleElement()
+        .asString()
+        .contains("method of your own", "REQUIRES_NEW", "afterCompletion")
+        .doesNotContain("SimpleJpaRepository");
   }
 }

@@ -62,7 +62,9 @@ abstract class MistakesContract {
   }
 
   private void assertRefused(String kind, Runnable work) {
-    assertThatIllegalStateException().isThrownBy(work::run).withMessageContaining("=" + kind + ":");
+    assertThatIllegalStateException()
+        .isThrownBy(work::run)
+        .withMessageContainingAll(kind, "accepted-mistakes=account");
     assertThat(app.balance()).isZero();
   }
 
@@ -228,12 +230,13 @@ abstract class MistakesContract {
   }
 
   @Test
-  void call_insideATransaction_hasAPlaceForEachCaller() {
+  void call_insideATransaction_namesItsCaller() {
     String type = Bank.class.getName();
 
     assertThatIllegalStateException()
         .isThrownBy(() -> bank.repeatable(this::lockedDeposit))
-        .withMessageEndingWith(":%s.locked@%s.repeatable", type, type);
+        .withMessageContainingAll(
+            type + ".locked requests", "Put the lock on " + type + ".repeatable");
   }
 
   @Test
