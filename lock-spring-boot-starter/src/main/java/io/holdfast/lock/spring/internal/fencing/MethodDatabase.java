@@ -52,8 +52,8 @@ record MethodDatabase(@Nullable DataSource source, Participation participation) 
             new Finding(
                     LockOrder.SNAPSHOT,
                     place,
-                    "%s is fenced, but joins a transaction that has already executed a statement, so the next one will be refused"
-                        .formatted(call.method()),
+                    "%s is fenced, but joins a transaction that has already executed a statement, so the next one will be refused. It is the transaction of %s"
+                        .formatted(call.method(), LockOrder.transactionOwner()),
                     obstacle)
                 .ofLocks(call.lockNames(), NamePattern.guess(call.lockNames())));
       }
@@ -84,10 +84,10 @@ record MethodDatabase(@Nullable DataSource source, Participation participation) 
     return new Finding(
             LockOrder.ENTITY,
             LockOrder.place(call.method()),
-            ("%s is fenced, but its caller's transaction has loaded a %s before the lock. JPA does"
-                 + " not read that entity again, and it has no @Version attribute, so a change to"
-                 + " it can overwrite another holder's update")
-                .formatted(call.method(), entity),
+            ("%s is fenced, but the transaction of %s has loaded a %s before the lock. JPA does not"
+                 + " read that entity again, and it has no @Version attribute, so a change to it"
+                 + " can overwrite another holder's update")
+                .formatted(call.method(), LockOrder.transactionOwner(), entity),
             "Put the fenced lock on the outermost transactional method")
         .ofLocks(call.lockNames(), NamePattern.guess(call.lockNames()));
   }

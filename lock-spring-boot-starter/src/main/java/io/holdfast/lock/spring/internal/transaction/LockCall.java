@@ -39,16 +39,15 @@ record LockCall(CallSite site, List<CallSite> callers, String owner) {
   }
 
   Finding finding(String kind, List<String> lockNames, String problem, String advice) {
-    String place = isOfOwner() ? owner : site.place() + "@" + owner;
+    // Each line that calls a helper needs its own fix.
+    String place = isOfOwner() ? owner : site.place() + "@" + callers + "@" + owner;
     String calledFrom =
         callers.isEmpty()
             ? ""
             : callers.stream()
                 .map(CallSite::toString)
                 .collect(Collectors.joining(", which is called from ", ". It is called from ", ""));
-    // Each line that calls a helper needs its own fix.
-    int line = callers.isEmpty() ? site.line() : callers.get(callers.size() - 1).line();
-    return new Finding(kind, place, line, problem + calledFrom, advice)
+    return new Finding(kind, place, site.line(), problem + calledFrom, advice)
         .ofLocks(lockNames, NamePattern.guess(lockNames));
   }
 }

@@ -182,7 +182,9 @@ class ReactiveTransactionsTest extends CallFixture {
   }
 
   private void assertRefused(String kind, Mono<Void> work) {
-    assertThatIllegalStateException().isThrownBy(work::block).withMessageContaining("=" + kind);
+    assertThatIllegalStateException()
+        .isThrownBy(work::block)
+        .withMessageContaining("(" + kind + ")");
     assertAllReleased();
   }
 

@@ -122,7 +122,7 @@ class EntityBeforeLockTest {
                       books.inAccounts(List.of("b"), () -> {});
                     }))
         .hasMessageContainingAll(
-            "entity-before-lock", "Books.inAccounts@", "Books.inNewTransaction");
+            "entity-before-lock", "Books.inAccounts is fenced", "Books.inNewTransaction");
   }
 
   @ParameterizedTest
@@ -194,7 +194,7 @@ class EntityBeforeLockTest {
   @Test
   void entityOfTheCaller_isReportedForANestedCall() {
     assertThatThrownBy(() -> callNestedAfterLoading(() -> {}))
-        .hasMessageContainingAll("entity-before-lock", "Books.inAccounts@");
+        .hasMessageContainingAll("entity-before-lock", "Books.inAccounts is fenced");
   }
 
   @Test
