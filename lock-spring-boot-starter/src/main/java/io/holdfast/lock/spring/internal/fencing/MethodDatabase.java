@@ -85,8 +85,8 @@ record MethodDatabase(@Nullable DataSource source, Participation participation) 
             LockOrder.ENTITY,
             LockOrder.place(call.method()),
             ("%s is fenced, but the transaction of %s has loaded a %s before the lock. JPA does not"
-                 + " read that entity again, and it has no @Version attribute, so a change to it"
-                 + " can overwrite another holder's update")
+                    + " read that entity again, and it has no @Version attribute, so a change to it"
+                    + " can overwrite another holder's update")
                 .formatted(call.method(), LockOrder.transactionOwner(), entity),
             "Put the fenced lock on the outermost transactional method")
         .ofLocks(call.lockNames(), NamePattern.guess(call.lockNames()));

@@ -1,6 +1,7 @@
 package io.holdfast.lock.spring.internal.fencing;
 
 import io.holdfast.lock.spring.internal.classpath.OptionalClasses;
+import io.holdfast.lock.spring.internal.transaction.MyBatisSessions;
 import java.lang.reflect.Method;
 import java.util.Collection;
 import java.util.List;
@@ -9,7 +10,6 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
-import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.util.ReflectionUtils;
 
 /**
@@ -22,12 +22,10 @@ final class MyBatisCaches implements Caches {
 
   private static final String FACTORY = "org.apache.ibatis.session.SqlSessionFactory";
   private static final String SESSION = "org.apache.ibatis.session.SqlSession";
-  private static final String HOLDER = "org.mybatis.spring.SqlSessionHolder";
+
   private static final String CONFIGURATION = "org.apache.ibatis.session.Configuration";
   private static final String ENVIRONMENT = "org.apache.ibatis.mapping.Environment";
 
-  private final Method getSqlSession = OptionalClasses.method(HOLDER, "getSqlSession");
-  private final Method clearCache = OptionalClasses.method(SESSION, "clearCache");
   private final Method isCacheEnabled = OptionalClasses.method(CONFIGURATION, "isCacheEnabled");
   private final Method getCacheNames = OptionalClasses.method(CONFIGURATION, "getCacheNames");
   private final Method getEnvironment = OptionalClasses.method(CONFIGURATION, "getEnvironment");
@@ -60,7 +58,7 @@ final class MyBatisCaches implements Caches {
 
   @Override
   public void beforeCall(Caller caller, Supplier<MethodDatabase> own) {
-    clearSessionCaches();
+    MyBatisSessions.clearCaches();
     for (Object configuration : configurations) {
       if (hasCache(configuration)) {
         // MyBatis empties the cache after a commit, so even a shared one can be outdated.
@@ -83,16 +81,5 @@ final class MyBatisCaches implements Caches {
     return Boolean.TRUE.equals(ReflectionUtils.invokeMethod(isCacheEnabled, configuration))
         && ReflectionUtils.invokeMethod(getCacheNames, configuration) instanceof Collection<?> names
         && !names.isEmpty();
-  }
-
-  /** Spring keeps the caller's session even without a transaction, as with SUPPORTS. */
-  private void clearSessionCaches() {
-    for (Object resource : TransactionSynchronizationManager.getResourceMap().values()) {
-      if (getSqlSession.getDeclaringClass().isInstance(resource)) {
-        ReflectionUtils.invokeMethod(
-            clearCache,
-            Objects.requireNonNull(ReflectionUtils.invokeMethod(getSqlSession, resource)));
-      }
-    }
   }
 }

@@ -122,9 +122,15 @@ final class CallStack {
 
   /** Returns the method that has begun the active transaction; null if it is unknown. */
   static @Nullable String transactionOwner() {
-    String name = TransactionSynchronizationManager.getCurrentTransactionName();
-    // The name of a template's transaction is free text, and may differ each time.
-    return name != null && METHOD.matcher(name).matches() ? name : templateCaller();
+    String method = asMethod(TransactionSynchronizationManager.getCurrentTransactionName());
+    return method == null ? templateCaller() : method;
+  }
+
+  /** Returns null for the name of a template's transaction, which is free text. */
+  static @Nullable String asMethod(@Nullable String transactionName) {
+    return transactionName != null && METHOD.matcher(transactionName).matches()
+        ? transactionName
+        : null;
   }
 
   /** Returns the method that has called the innermost running template; null if none runs. */

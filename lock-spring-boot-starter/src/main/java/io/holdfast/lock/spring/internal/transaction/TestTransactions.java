@@ -18,13 +18,20 @@ public final class TestTransactions {
 
   /** Returns whether the active transaction is a test's own, which production does not have. */
   public static boolean isCurrent() {
-    if (HOLDER == null) {
-      return false;
-    }
-    Object test = Getters.getStatic(HOLDER, "getCurrentTransactionContext");
-    return Getters.get(test, "getTransactionStatus") instanceof TransactionExecution status
-        && status
-            .getTransactionName()
+    TransactionExecution test = ofTest();
+    return test != null
+        && test.getTransactionName()
             .equals(TransactionSynchronizationManager.getCurrentTransactionName());
+  }
+
+  static boolean is(TransactionExecution transaction) {
+    return transaction.equals(ofTest());
+  }
+
+  private static @Nullable TransactionExecution ofTest() {
+    Object test = HOLDER == null ? null : Getters.getStatic(HOLDER, "getCurrentTransactionContext");
+    return Getters.get(test, "getTransactionStatus") instanceof TransactionExecution status
+        ? status
+        : null;
   }
 }

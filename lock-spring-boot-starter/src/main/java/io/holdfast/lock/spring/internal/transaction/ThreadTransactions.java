@@ -1,6 +1,10 @@
 package io.holdfast.lock.spring.internal.transaction;
 
+import io.holdfast.lock.spring.internal.call.CallLease;
+import io.holdfast.lock.spring.internal.call.LockRequest;
 import io.holdfast.lock.spring.internal.call.SharedLease;
+import io.holdfast.lock.spring.internal.call.SharedLease.Scope;
+import io.holdfast.lock.spring.internal.checks.Mistakes;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -14,6 +18,18 @@ final class ThreadTransactions implements ManagedTransactions {
   @Override
   public boolean isActive() {
     return TransactionRecord.isActive();
+  }
+
+  @Override
+  public boolean mayBeOpen() {
+    return isActive() || BegunTransaction.findOpen(BegunTransaction::hasResource) != null;
+  }
+
+  /** A transaction that Spring hides accepts no callback, so it cannot keep a lease. */
+  @Override
+  public Scope admit(LockRequest request, @Nullable CallLease outer, Mistakes mistakes) {
+    Scope scope = ManagedTransactions.super.admit(request, outer, mistakes);
+    return isActive() ? scope : Scope.CALL;
   }
 
   @Override

@@ -2,6 +2,7 @@ package io.holdfast.lock.spring.internal.transaction;
 
 import io.holdfast.lock.spring.internal.transaction.JoinedMethods.Joined;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
@@ -22,7 +23,40 @@ public record WritingTransaction(@Nullable String owner, boolean isCertain) {
    * @param isWriterJoining whether such a method is about to join
    */
   public static @Nullable WritingTransaction ofThread(boolean isWriterJoining) {
-    if (!TransactionRecord.isOpenInDatabase()) {
+    WritingTransaction shown = innermost(isWriterJoining);
+    return shown == null ? hidden(isWriterJoining) : shown;
+  }
+
+  /** Finds one behind the transaction of another manager, such as Kafka's, which leaves it open. */
+  private static @Nullable WritingTransaction hidden(boolean isWriterJoining) {
+    if (BegunTransaction.isAfterTheEnd()) {
+      return null;
+    }
+    BegunTransaction open =
+        BegunTransaction.findOpen(
+            each ->
+                each.hasResource()
+                    && (isWriterJoining || !each.execution.isReadOnly())
+                    && !TestTransactions.is(each.execution));
+    return open == null
+        ? null
+        : new WritingTransaction(CallStack.asMethod(open.execution.getTransactionName()), true);
+  }
+
+  /**
+   * Recognizes Spring Batch's default manager, which is no bean and so has no guard. It binds
+   * itself to the thread as a key.
+   */
+  private static boolean isOnlyResourceless() {
+    Map<Object, Object> resources = TransactionSynchronizationManager.getResourceMap();
+    return resources.keySet().stream().anyMatch(CommitGuard::isManagerWithoutDatabase)
+        && BegunTransaction.findOpen(any -> true) == null
+        && resources.values().stream()
+            .noneMatch(holder -> Boolean.TRUE.equals(Getters.get(holder, "isTransactionActive")));
+  }
+
+  private static @Nullable WritingTransaction innermost(boolean isWriterJoining) {
+    if (!TransactionRecord.isOpenInDatabase() || isOnlyResourceless()) {
       return null;
     }
     if (TestTransactions.isCurrent()) {

@@ -292,4 +292,10 @@ class TransactionPolicyTest extends CallFixture {
         .isThrownBy(() -> methods.writes(() -> methods.joins(NOTHING)))
         .withMessageEndingWith("accepted-mistakes=lock:a");
   }
+
+  @Test
+  void mutex_afterTheReleaseOfASavepoint_isRefused() {
+    assertRefused(
+        () -> methods.writes(all(() -> with(TransactionTemplate.PROPAGATION_NESTED), mutex("a"))));
+  }
 }

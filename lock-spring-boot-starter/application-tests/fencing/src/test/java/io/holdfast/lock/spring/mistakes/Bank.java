@@ -124,4 +124,20 @@ class Bank {
   public void fencedRepeatableRow(int row, Runnable work) {
     work.run();
   }
+
+  @Transactional(readOnly = true)
+  @DistributedLock("account")
+  public void lockedReadOnly(Runnable work) {
+    work.run();
+  }
+
+  @Transactional(propagation = Propagation.SUPPORTS)
+  public void supporting(Runnable work) {
+    work.run();
+  }
+
+  @Transactional(propagation = Propagation.NOT_SUPPORTED)
+  public void suspending(Runnable work) {
+    work.run();
+  }
 }
