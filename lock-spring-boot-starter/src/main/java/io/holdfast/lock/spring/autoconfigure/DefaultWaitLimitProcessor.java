@@ -1,6 +1,7 @@
 package io.holdfast.lock.spring.autoconfigure;
 
 import io.holdfast.lock.engine.DefaultLockClient;
+import io.holdfast.lock.spring.internal.advice.ClientBeans;
 import io.holdfast.lock.spring.internal.classpath.OptionalClasses;
 import io.holdfast.lock.spring.internal.transaction.Getters;
 import org.jspecify.annotations.Nullable;
@@ -27,12 +28,8 @@ final class DefaultWaitLimitProcessor implements BeanPostProcessor {
   /** The product of a {@code FactoryBean} gets only this call. */
   @Override
   public Object postProcessAfterInitialization(Object bean, String name) {
-    return postProcessBeforeInitialization(bean, name);
-  }
-
-  @Override
-  public Object postProcessBeforeInitialization(Object bean, String name) {
-    if (bean instanceof DefaultLockClient client && hasServletContainer()) {
+    DefaultLockClient client = ClientBeans.unwrap(bean).orElse(null);
+    if (client != null && hasServletContainer()) {
       client.locks().waitLimit().setDefault(this::places, this::currentRequest);
     }
     return bean;

@@ -1,8 +1,8 @@
 package io.holdfast.lock.spring.autoconfigure;
 
 import io.holdfast.lock.LockClient;
-import io.holdfast.lock.engine.DefaultLockClient;
 import io.holdfast.lock.redis.RedisIdentity;
+import io.holdfast.lock.spring.internal.advice.ClientBeans;
 import io.holdfast.lock.spring.internal.settings.TestLocks;
 import java.util.List;
 import java.util.Optional;
@@ -69,7 +69,8 @@ final class KeyPrefixCheck implements SmartInitializingSingleton {
 
   /** The starter names a prefix for its client, and a lazy bean may not exist yet. */
   private boolean hasNoKeyPrefix(String bean) {
-    return beans.getSingleton(bean) instanceof DefaultLockClient own
-        && own.settings().isKeyPrefixImplicit();
+    return ClientBeans.unwrap(beans.getSingleton(bean))
+        .filter(own -> own.settings().isKeyPrefixImplicit())
+        .isPresent();
   }
 }

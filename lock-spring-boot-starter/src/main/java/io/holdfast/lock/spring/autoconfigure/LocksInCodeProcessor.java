@@ -1,6 +1,6 @@
 package io.holdfast.lock.spring.autoconfigure;
 
-import io.holdfast.lock.engine.DefaultLockClient;
+import io.holdfast.lock.spring.internal.advice.ClientBeans;
 import io.holdfast.lock.spring.internal.advice.LocksInCode;
 import io.holdfast.lock.spring.internal.checks.Mistakes;
 import io.holdfast.lock.spring.internal.jpa.FreshEntities;
@@ -31,10 +31,6 @@ final class LocksInCodeProcessor implements BeanPostProcessor {
 
   @Override
   public Object postProcessBeforeInitialization(Object bean, String name) {
-    // Another implementation may be a mock, or create its target on demand.
-    if (bean instanceof DefaultLockClient client) {
-      client.locks().setCallerListener(listener);
-    }
     GuardedManagers.add(bean);
     FreshEntities.addUnit(bean);
     return bean;
@@ -43,6 +39,7 @@ final class LocksInCodeProcessor implements BeanPostProcessor {
   /** The product of a {@code FactoryBean} gets only this call. */
   @Override
   public Object postProcessAfterInitialization(Object bean, String name) {
+    ClientBeans.unwrap(bean).ifPresent(client -> client.locks().setCallerListener(listener));
     return postProcessBeforeInitialization(bean, name);
   }
 }

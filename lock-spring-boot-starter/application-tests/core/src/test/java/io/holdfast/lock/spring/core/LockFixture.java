@@ -12,6 +12,7 @@ import io.holdfast.lock.spring.autoconfigure.LockSetupException;
 import io.holdfast.lock.spring.internal.fencing.FencedCall;
 import io.holdfast.lock.spring.internal.fencing.FencedCalls;
 import io.holdfast.server.embedded.InMemoryRedis;
+import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -20,6 +21,7 @@ import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.springframework.aop.support.AopUtils;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.logging.LogLevel;
 import org.springframework.boot.logging.LoggingSystem;
@@ -197,5 +199,15 @@ public abstract class LockFixture {
                 ? setup.action()
                 : ((LockDeclarationException) failure).action())
         .contains(action);
+  }
+
+  /** Returns a proxy that only passes the calls on, as one for tracing does. */
+  public static LockClient wrapped(LockClient client) {
+    return (LockClient)
+        Proxy.newProxyInstance(
+            LockClient.class.getClassLoader(),
+            new Class<?>[] {LockClient.class},
+            (proxy, method, arguments) ->
+                AopUtils.invokeJoinpointUsingReflection(client, method, arguments));
   }
 }

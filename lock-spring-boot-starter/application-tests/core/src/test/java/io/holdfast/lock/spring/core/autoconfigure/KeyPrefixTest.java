@@ -116,4 +116,27 @@ class KeyPrefixTest extends LockFixture {
             .withPropertyValues("holdfast.lock.key-prefix=shop")
             .withBean(LockClient.class, own::connect));
   }
+
+  @Test
+  void keyPrefix_thatAWrappedClientIgnores_failsTheStart() {
+    withoutKeyPrefix()
+        .withPropertyValues("holdfast.lock.key-prefix=shop")
+        .withBean(LockClient.class, () -> wrapped(connect(redis().uri())))
+        .run(context -> assertRejected(context, "has the default prefix", "Call keyPrefix"));
+  }
+
+  @Test
+  void keyPrefix_thatOneOfTwoOwnClientsHas_isAccepted() {
+    RedisLocks.Builder own =
+        RedisLocks.builder()
+            .uri(redis().uri())
+            .keyPrefix("shop")
+            .requestTimeout(Duration.ofSeconds(30));
+
+    assertStarts(
+        withoutKeyPrefix()
+            .withPropertyValues("holdfast.lock.key-prefix=shop")
+            .withBean("prefixed", LockClient.class, own::connect)
+            .withBean("plain", LockClient.class, () -> connect(redis().uri())));
+  }
 }

@@ -1,0 +1,120 @@
+package io.holdfast.lock.spring.core.proxy;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.holdfast.lock.LeaseLostException;
+import io.holdfast.lock.LockClient;
+import io.holdfast.lock.LockOptions;
+import io.holdfast.lock.redis.RedisLocks;
+import io.holdfast.lock.spring.DistributedLock;
+import io.holdfast.lock.spring.core.LockFixture;
+import java.io.Serial;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.transaction.TransactionDefinition;
+import org.springframework.transaction.support.AbstractPlatformTransactionManager;
+import org.springframework.transaction.support.DefaultTransactionStatus;
+import org.springframework.transaction.support.TransactionTemplate;
+
+/** A client bean that wraps Holdfast's client has the same rules and options. */
+@Tag("ci")
+class WrappedClientTest extends LockFixture {
+
+  private static final Duration MAX_HOLD = Duration.ofMinutes(5);
+
+  private final class Manager extends AbstractPlatformTransactionManager {
+    @Serial private static final long serialVersionUID = 1;
+
+    @Override
+    protected Object doGetTransaction() {
+      return this;
+    }
+
+    @Override
+    protected void doBegin(Object transaction, TransactionDefinition definition) {}
+
+    @Override
+    protected void doCommit(DefaultTransactionStatus status) {
+      ends.add("commit");
+    }
+
+    @Override
+    protected void doRollback(DefaultTransactionStatus status) {
+      ends.add("rollback");
+    }
+  }
+
+  static class Service {
+    @DistributedLock("limited")
+    public Duration validity(LockClient locks) {
+      return locks.admin().localLeases().get(0).validity();
+    }
+  }
+
+  private final List<String> ends = new ArrayList<>();
+  private final TransactionTemplate transactions = new TransactionTemplate(new Manager());
+  private final ApplicationContextRunner application =
+      bare()
+          .withBean(TransactionTemplate.class, () -> transactions)
+          .withBean(Service.class)
+          .withBean(
+              LockClient.class,
+              () ->
+                  wrapped(
+                      RedisLocks.builder()
+                          .uri(redis().uri())
+                          .requestTimeout(Duration.ofSeconds(30))
+                          .defaultOptions(LockOptions.builder().maxHold(MAX_HOLD).build())
+                          .connect()));
+
+  @Test
+  void lockInCode_insideATransaction_isRefused() {
+    application.run(
+        context -> {
+          LockClient locks = context.getBean(LockClient.class);
+
+          assertThatIllegalStateException()
+              .isThrownBy(
+                  () -> transactions.execute(any -> locks.reentrantLock("inside").tryLock()))
+              .withMessageContaining("lock-in-transaction");
+        });
+  }
+
+  @Test
+  void knownLoss_rollsBack() {
+    application.run(
+        context -> {
+          LockClient locks = context.getBean(LockClient.class);
+
+          assertThatThrownBy(
+                  () ->
+                      locks
+                          .lock("lost")
+                          .withLease(
+                              lease ->
+                                  transactions.executeWithoutResult(
+                                      any -> {
+                                        forceRelease("lost");
+                                        await().until(() -> !lease.isHeld());
+                                      })))
+              .isInstanceOf(LeaseLostException.class);
+
+          assertThat(ends).containsExactly("rollback");
+        });
+  }
+
+  @Test
+  void annotatedMethod_inheritsTheOptionsOfTheClient() {
+    application.run(
+        context ->
+            assertThat(context.getBean(Service.class).validity(context.getBean(LockClient.class)))
+                .isLessThanOrEqualTo(MAX_HOLD));
+  }
+}
