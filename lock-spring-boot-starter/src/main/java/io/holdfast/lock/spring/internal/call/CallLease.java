@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -40,6 +41,7 @@ public final class CallLease {
   private final @Nullable SharedLease acquired;
   private final @Nullable CallLease outer;
   private volatile Map<Class<?>, Object> attachments = Map.of();
+  private volatile BooleanSupplier toleratesLoss = () -> false;
   private volatile @Nullable LastStep lastStep;
   private volatile @Nullable Throwable failure;
 
@@ -228,6 +230,16 @@ public final class CallLease {
   /** Returns the attached value of the type; null if there is none. */
   public <T> @Nullable T find(Class<T> type) {
     return type.cast(attachments.get(type));
+  }
+
+  /** Lets the transactions of this call commit after a loss while the condition holds. */
+  public void tolerateLossWhile(BooleanSupplier condition) {
+    toleratesLoss = condition;
+  }
+
+  /** Returns whether a known loss rolls back a transaction of this call that commits now. */
+  public boolean rollsBackOnLoss() {
+    return operation.rollsBackOnLoss() && !toleratesLoss.getAsBoolean();
   }
 
   /** Sets the step that the release of its locks waits for. */

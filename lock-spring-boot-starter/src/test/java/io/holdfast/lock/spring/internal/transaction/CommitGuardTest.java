@@ -189,14 +189,13 @@ class CommitGuardTest extends CallFixture {
     assertThat(ends).containsExactly("commit ");
   }
 
-  /** Its run would not be repeated. */
   @Test
-  void byDefault_lossOfAJob_commits() {
+  void byDefault_lossOfAJob_rollsBack() {
     target.ofJob = writing(loss("a"));
 
-    methods.job();
+    assertLost(methods::job);
 
-    assertThat(ends).containsExactly("commit ");
+    assertThat(ends).containsExactly("rollback ");
   }
 
   @Test
