@@ -37,7 +37,6 @@ import org.springframework.boot.actuate.audit.AuditEvent;
 import org.springframework.boot.actuate.audit.AuditEventRepository;
 import org.springframework.boot.actuate.audit.InMemoryAuditEventRepository;
 import org.springframework.boot.actuate.audit.listener.AuditListener;
-import org.springframework.boot.actuate.autoconfigure.endpoint.EndpointAutoConfiguration;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
@@ -51,7 +50,6 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.scheduling.annotation.EnableScheduling;
 import org.springframework.scheduling.annotation.Scheduled;
-import org.springframework.util.ClassUtils;
 
 /** The actuator endpoint over HTTP. */
 @Tag("ci")
@@ -585,34 +583,14 @@ class LocksEndpointTest extends LockFixture {
   @ValueSource(
       strings = {
         "management.endpoints.access.default=UNRESTRICTED",
-        "management.endpoints.enabled-by-default=true",
         "management.endpoint.locks.enabled=true"
       })
-  @ExtendWith(OutputCaptureExtension.class)
-  void switchThatAlsoOpensTheForcedRelease_isNamedInAWarning(String setting, CapturedOutput log) {
-    // Before Spring Boot 3.4 these switches leave it closed.
-    boolean opens = ClassUtils.isPresent("org.springframework.boot.actuate.endpoint.Access", null);
-
-    runnerWithAccess(setting).run(context -> assertThat(context).hasBean("locksWebEndpoint"));
-
-    assertThat(log.getAll().contains("because of " + setting)).as("%s", log).isEqualTo(opens);
-  }
-
-  @ParameterizedTest
-  @ValueSource(strings = {UNRESTRICTED, "management.endpoints.access.max-permitted=READ_ONLY"})
-  @ExtendWith(OutputCaptureExtension.class)
-  void forcedRelease_thatIsIntendedOrClosed_causesNoWarning(String setting, CapturedOutput log) {
-    runnerWithAccess(setting, "management.endpoints.access.default=UNRESTRICTED")
-        .run(context -> assertThat(context).hasBean("locksWebEndpoint"));
-
-    assertThat(log).doesNotContain("can force-release");
-  }
-
-  private static ApplicationContextRunner runnerWithAccess(String... settings) {
-    return runner()
-        .withConfiguration(AutoConfigurations.of(EndpointAutoConfiguration.class))
-        .withPropertyValues(EXPOSED)
-        .withPropertyValues(settings);
+  void delete_withAnotherSwitchThanItsOwnAccess_isNotAllowed(String setting) throws Exception {
+    try (ConfigurableApplicationContext application = start(setting);
+        Lease held = holdElsewhere("endpoint:guarded")) {
+      assertThat(call(application, "DELETE", "/" + held.lockName()).status()).isEqualTo(405);
+      assertThat(isFree(held.lockName())).isFalse();
+    }
   }
 
   @Test
