@@ -25,7 +25,7 @@ public final class JobBeans {
   private final ListableBeanFactory beans;
   private final LockOperationSource operations;
   private final ScheduledCalls calls;
-  private final Consumer<LockOperation> requireClient;
+  private final Consumer<LockOperation> requireSetup;
 
   /** The beans with jobs that are created at startup; null afterwards. */
   @GuardedBy("this")
@@ -34,17 +34,17 @@ public final class JobBeans {
   /**
    * Creates the declarations of one application.
    *
-   * @param requireClient throws an exception if a job has no unique lock client
+   * @param requireSetup throws an exception if a job has no unique lock client, or no key prefix
    */
   public JobBeans(
       ListableBeanFactory beans,
       LockOperationSource operations,
       ScheduledCalls calls,
-      Consumer<LockOperation> requireClient) {
+      Consumer<LockOperation> requireSetup) {
     this.beans = beans;
     this.operations = operations;
     this.calls = calls;
-    this.requireClient = requireClient;
+    this.requireSetup = requireSetup;
   }
 
   /** Declares the jobs of an initialized bean. During the startup, only remembers the bean. */
@@ -91,7 +91,7 @@ public final class JobBeans {
 
   private void declare(String name, Object bean) {
     List<LockOperation> found = jobsOf(bean);
-    found.forEach(requireClient);
+    found.forEach(requireSetup);
     for (DistributedJobs jobs : jobs(found)) {
       found.forEach(job -> jobs.declare(name, bean, job, calls));
     }

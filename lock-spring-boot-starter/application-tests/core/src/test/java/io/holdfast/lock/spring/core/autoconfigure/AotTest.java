@@ -132,4 +132,19 @@ class AotTest {
         .startsWith("failed")
         .contains(FIXED + " application with holdfast.lock.annotation.enabled=true");
   }
+
+  @Test
+  void job_needsItsKeyPrefixOnlyAtRunTime() throws Exception {
+    Map<String, String> file =
+        Map.of(
+            "holdfast.lock.redis.uri", locks.uri(), "holdfast.lock.redis.request-timeout", "30s");
+    try (AotBuild build =
+        new AotBuild(folder, Map.of("locks", locks), "holdfast.lock.redis.uri=any", "job=true")) {
+      assertThat(build.run(true, file, Map.of("HOLDFAST_LOCK_KEYPREFIX", "shop")))
+          .startsWith("locked at [locks/shop:{report}]");
+      assertThat(build.run(true, file, Map.of()))
+          .startsWith("failed")
+          .contains("has no key prefix");
+    }
+  }
 }
