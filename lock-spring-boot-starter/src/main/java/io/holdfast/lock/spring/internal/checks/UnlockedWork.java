@@ -84,6 +84,22 @@ public final class UnlockedWork {
                   .formatted(value, type),
               "Write #{#digest(%s)} for one lock. In a collection, convert each array to a string"
                   .formatted(expression));
+      case ENTITY ->
+          new Finding(
+              "entity-as-key",
+              place,
+              "%s is the entity %s, whose text can differ for the same row, so two calls for that row may not exclude each other"
+                  .formatted(value, type),
+              "Name its ID, as in #{%1$s.%2$s}, or #{%1$s.![%2$s]} for a collection"
+                  .formatted(expression, key.property()));
+      case MAP ->
+          new Finding(
+              "map-as-key",
+              place,
+              "%s is a %s, whose text depends on the order of its entries, so calls with equal maps may not exclude each other"
+                  .formatted(value, type),
+              "Name the ID in it, as in #{%1$s['id']}, or write #{#digest(%1$s)} for all its entries"
+                  .formatted(expression));
       case VALUE_CLASS ->
           new Finding(
               "value-class-as-key",

@@ -4,6 +4,7 @@ import io.holdfast.lock.spring.internal.classpath.OptionalClasses;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.Modifier;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.springframework.util.ReflectionUtils;
 
@@ -14,7 +15,7 @@ import org.springframework.util.ReflectionUtils;
  * @param kind what is wrong with the value
  * @param part the part of the key, with its braces
  * @param type the class of the value
- * @param property the property of the value that the key should use; empty for an array
+ * @param property the property of the value that the key should use; empty for an array or a map
  */
 public record SuspectKey(
     LockedMethod method, Kind kind, String part, Class<?> type, String property) {
@@ -25,6 +26,10 @@ public record SuspectKey(
     BATCH,
     /** The value is an array of bytes or characters, each of which names a lock. */
     ARRAY,
+    /** The value is a JPA entity, whose text can change while it stands for the same row. */
+    ENTITY,
+    /** The value is a map, whose text depends on the order of its entries. */
+    MAP,
     /** The value is of a Kotlin value class, and has another text where Kotlin does not box it. */
     VALUE_CLASS
   }
@@ -38,6 +43,9 @@ public record SuspectKey(
       OptionalClasses.findAll("org.springframework.data.domain.Slice");
   private static final @Nullable Class<?> JVM_INLINE = OptionalClasses.find("kotlin.jvm.JvmInline");
 
+  private static final @Nullable Class<?> JPA_ENTITY =
+      OptionalClasses.find("jakarta.persistence.Entity");
+
   /** Reports the value if it is of any of the kinds. */
   static void check(@Nullable Object value, KeyPart part, LockedMethod method) {
     if (value instanceof byte[] || value instanceof char[]) {
@@ -46,9 +54,21 @@ public record SuspectKey(
       report(method, Kind.BATCH, part, value, "items");
     } else if (value instanceof Iterable && DeferredWork.isOneOf(PAGES, value.getClass())) {
       report(method, Kind.BATCH, part, value, "content");
+    } else if (value instanceof Map) {
+      report(method, Kind.MAP, part, value, "");
+    } else if (value != null && isEntity(value.getClass())) {
+      report(method, Kind.ENTITY, part, value, "id");
     } else if (value != null) {
       checkValueClass(value, part, method);
     }
+  }
+
+  /** The proxy of a lazy entity is a subclass. */
+  private static boolean isEntity(@Nullable Class<?> type) {
+    return JPA_ENTITY != null
+        && type != null
+        && (type.isAnnotationPresent(JPA_ENTITY.asSubclass(Annotation.class))
+            || isEntity(type.getSuperclass()));
   }
 
   /** Reports a boxed value class whose text differs from the text of its only field. */

@@ -9,7 +9,9 @@ import io.holdfast.lock.spring.core.LockFixture;
 import io.holdfast.lock.spring.coroutines.ValueKeyCalls;
 import io.holdfast.lock.spring.coroutines.ValueKeys;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -126,5 +128,19 @@ class SuspectKeyTest extends LockFixture {
     twice(Messages.class, bean -> assertThat(bean.plain(new long[] {1, 2})).hasSize(2));
 
     assertThat(log).doesNotContain(WARNING);
+  }
+
+  @Test
+  void map_failsEachCall_andItsDigestIgnoresTheOrder() {
+    Map<String, Integer> ascending = new TreeMap<>(Map.of("a", 1, "b", 2));
+    Map<String, Integer> descending = new TreeMap<>(ascending).descendingMap();
+
+    twice(
+        Messages.class,
+        bean -> {
+          assertThatThrownBy(() -> bean.plain(ascending))
+              .hasMessageContainingAll("map-as-key:", "#{#digest(#id)}");
+          assertThat(bean.digest(ascending)).isEqualTo(bean.digest(descending));
+        });
   }
 }
