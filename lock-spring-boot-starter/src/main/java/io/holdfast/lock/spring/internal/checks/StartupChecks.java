@@ -47,11 +47,18 @@ public final class StartupChecks {
 
   private static Finding finding(SelfCalls.Bypass call) {
     return new Finding(
-        "self-call",
-        call.site().place(),
-        call.site().line(),
-        "%s calls %s on this, which bypasses the proxy, so it runs without its lock"
-            .formatted(call.site(), call.target()),
-        "Call it through an injected bean, or give the calling method the same lock");
+            "self-call",
+            call.site().place(),
+            call.site().line(),
+            "%s calls %s on this, which bypasses the proxy, so it runs without its lock%s"
+                .formatted(
+                    call.site(),
+                    call.target(),
+                    call.isCertain()
+                        ? ""
+                        : " if its key differs from the caller's. This warning is needless if both"
+                            + " are equal"),
+            "Call it through an injected bean, or give the calling method the same lock")
+        .refusableIf(call.isCertain());
   }
 }

@@ -22,6 +22,9 @@ import org.springframework.asm.Type;
  * It knows of each slot of the operand stack and of each local variable only whether it certainly
  * holds the bean. Where two paths meet, that must be so on both. It makes one pass, so it ignores
  * backward jumps.
+ *
+ * <p>It can follow a parameter in the same way. A property of the parameter then counts as the
+ * parameter, and so does its boxed value.
  */
 final class ThisTracker extends MethodVisitor implements Opcodes {
 
@@ -49,6 +52,7 @@ final class ThisTracker extends MethodVisitor implements Opcodes {
   private record Frame(int height, BitSet stack, BitSet locals) {}
 
   private final Body body;
+  private final boolean followsParameter;
   private final IntFunction<CallSite> sites;
   private final Set<String> outerFields;
   private final Consumer<Call> calls;
@@ -67,8 +71,13 @@ final class ThisTracker extends MethodVisitor implements Opcodes {
    * @param outerFields the fields in which inner classes keep the bean; it adds those that it finds
    */
   ThisTracker(
-      Body body, IntFunction<CallSite> sites, Set<String> outerFields, Consumer<Call> calls) {
+      Body body,
+      boolean followsParameter,
+      IntFunction<CallSite> sites,
+      Set<String> outerFields,
+      Consumer<Call> calls) {
     super(SpringAsmInfo.ASM_VERSION);
+    this.followsParameter = followsParameter;
     this.body = body;
     this.sites = sites;
     this.outerFields = outerFields;
@@ -117,6 +126,12 @@ final class ThisTracker extends MethodVisitor implements Opcodes {
   public void visitMethodInsn(
       int opcode, String owner, String name, String descriptor, boolean isInterface) {
     BitSet arguments = invoke(descriptor, opcode != INVOKESTATIC);
+    int resultSlots = Type.getReturnType(descriptor).getSize();
+    boolean hasOneInput =
+        Type.getArgumentTypes(descriptor).length == (opcode == INVOKESTATIC ? 1 : 0);
+    if (followsParameter && hasOneInput && resultSlots > 0 && !arguments.isEmpty()) {
+      stack.set(height - 1);
+    }
     add(owner, name + descriptor, arguments, opcode == INVOKEVIRTUAL || opcode == INVOKEINTERFACE);
   }
 
@@ -160,8 +175,9 @@ final class ThisTracker extends MethodVisitor implements Opcodes {
     switch (opcode) {
       // An argument stays the bean, because a Kotlin coroutine restores it from its continuation.
       case ALOAD -> push(1, locals.get(index) || body.beanSlots.contains(index));
-      case ILOAD, FLOAD -> grow(1);
-      case LLOAD, DLOAD -> grow(2);
+      case ILOAD, FLOAD -> push(1, followsParameter && body.beanSlots.contains(index));
+      // A value with two slots is marked in the second.
+      case LLOAD, DLOAD -> push(2, followsParameter && body.beanSlots.contains(index + 1));
       case LSTORE, DSTORE -> grow(-2);
       default -> locals.set(index, pop(1).get(0));
     }
@@ -175,8 +191,8 @@ final class ThisTracker extends MethodVisitor implements Opcodes {
       case GETSTATIC -> grow(size);
       case PUTSTATIC -> grow(-size);
       case GETFIELD -> {
-        grow(-1);
-        push(size, outerFields.contains(owner + "." + name));
+        boolean isOfParameter = pop(1).get(0) && followsParameter;
+        push(size, isOfParameter || outerFields.contains(owner + "." + name));
       }
       default -> {
         if (pop(1 + size).get(1) && name.startsWith("this$")) {

@@ -6,7 +6,10 @@ import io.holdfast.lock.spring.LockDeclarationException;
 import java.lang.reflect.Method;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.Consumer;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -43,6 +46,7 @@ public record LockedMethod(
 
   private static final Logger LOG = LoggerFactory.getLogger(LockedMethod.class);
   private static final ParameterNameDiscoverer NAMES = new DefaultParameterNameDiscoverer();
+  private static final Pattern VARIABLE = Pattern.compile("(?U)#(\\w+)");
   private static final int NONE = -1;
 
   public LockedMethod(
@@ -118,6 +122,15 @@ public record LockedMethod(
         .filter(index -> index >= 0)
         .findFirst()
         .orElse(NONE);
+  }
+
+  /** Returns the indexes of the parameters that the keys of these patterns mention. */
+  public Set<Integer> parametersIn(List<NamePattern> patterns) {
+    return patterns.stream()
+        .flatMap(pattern -> VARIABLE.matcher(pattern.variable()).results())
+        .map(found -> indexOf(found.group(1)))
+        .filter(index -> index != NONE)
+        .collect(Collectors.toSet());
   }
 
   /**

@@ -42,7 +42,8 @@ public record NamePattern(String text, String variable) {
 
   /**
    * Returns whether both seem to mean one lock, if one method calls the other. That is so for
-   * {@code #order.id}, {@code #orderId} and {@code #id}, but not for {@code #from} and {@code #to}.
+   * {@code #order.id}, {@code #orderId} and {@code #id}, and for {@code #ids}, but not for {@code
+   * #from} and {@code #to}.
    */
   public boolean resembles(NamePattern other) {
     if (variable.equals(other.variable)) {
@@ -52,7 +53,15 @@ public record NamePattern(String text, String variable) {
         && (words().endsWith(other.words()) || other.words().endsWith(words()));
   }
 
+  /** Returns whether the key is only the position of a parameter, such as {@code #p0}. */
+  public boolean isPositional() {
+    return variable.matches("#\\{#[pa]\\d+}");
+  }
+
   private String words() {
-    return variable.replaceAll("\\.get|[^\\p{L}\\d]", "").toLowerCase(Locale.ROOT);
+    return variable
+        .replaceAll("\\.get|[^\\p{L}\\d]", "")
+        .toLowerCase(Locale.ROOT)
+        .replaceFirst("(?<=..)(s|list|set)$", "");
   }
 }

@@ -263,4 +263,85 @@ class SelfCallTest extends LockFixture {
         .withUserConfiguration(Wrong.class)
         .run(context -> assertThat(context).getFailure().hasMessageContaining("=self-call:"));
   }
+
+  static class Accounts {
+    @DistributedLock(name = "account", key = "#{#id}")
+    public void book(long id, long amount) {}
+  }
+
+  static class FullyLocked extends Accounts {
+    @DistributedLock(name = "account", key = "#{#from}")
+    @DistributedLock(name = "account", key = "#{#to}")
+    public void transfer(long from, long to, long amount) {
+      book(from, -amount);
+      book(to, amount);
+    }
+
+    @DistributedLock(name = "account", key = "#{#ids}")
+    public void bookAll(List<Long> ids) {
+      ids.forEach(id -> book(id, 1));
+    }
+
+    @DistributedLock(name = "account", key = "#{#p0}")
+    public void byPosition(long number, long amount) {
+      book(number, amount);
+    }
+  }
+
+  static class PerhapsLocked extends Accounts {
+    @DistributedLock(name = "account", key = "#{#number}")
+    public void pay(long number, long amount) {
+      book(number, amount);
+    }
+
+    @DistributedLock(name = "account", key = "#{#from}")
+    @DistributedLock(name = "account", key = "#{#to}")
+    public void chargeFee(long from, long to) {
+      book(1, 1);
+    }
+  }
+
+  record Account(Long id) {}
+
+  static class HalfLocked extends Accounts {
+    @DistributedLock(name = "account", key = "#{#fromId}")
+    public void byIds(long fromId, long toId) {
+      book(fromId, -1);
+      book(toId, 1);
+    }
+
+    @DistributedLock(name = "account", key = "#{#p0}")
+    public void byPosition(Long from, Long to) {
+      inHelper(1, to);
+    }
+
+    private void inHelper(int amount, long account) {
+      book(account, amount);
+    }
+
+    @DistributedLock(name = "account", key = "#{#from.id}")
+    public void byObjects(Account from, Account to) {
+      book(to.id(), 1);
+    }
+  }
+
+  @Test
+  void callerThatHoldsAllKeys_isNotReported() {
+    assertThat(findingsOf(FullyLocked.class)).isEmpty();
+  }
+
+  @Test
+  void keyThatOnlyMayDiffer_isAWarning() {
+    assertThat(findingsOf(PerhapsLocked.class))
+        .singleElement()
+        .matches(each -> !each.isRefusable());
+  }
+
+  @Test
+  void halfLockedTransfer_isRefused() {
+    assertThat(findingsOf(HalfLocked.class))
+        .allMatch(Finding::isRefusable)
+        .map(finding -> StringUtils.unqualify(finding.place()))
+        .containsExactlyInAnyOrder("byIds", "inHelper", "byObjects");
+  }
 }
