@@ -19,10 +19,12 @@ public final class StartupChecks {
    *
    * @param operationsByBean the locked methods of each bean that has any
    * @param hasSubclassProxy whether the proxy of the named bean extends the bean's class
+   * @param isRepeatedCron whether every instance would run a method at each of its cron times
    */
   public static void run(
       Map<String, Set<LockOperation>> operationsByBean,
       Predicate<String> hasSubclassProxy,
+      Predicate<LockOperation> isRepeatedCron,
       Mistakes mistakes) {
     List<Finding> found = new ArrayList<>();
     Set<Class<?>> searched = new HashSet<>();
@@ -37,12 +39,29 @@ public final class StartupChecks {
           }
         });
     for (LockOperation each : all) {
-      if (each.isBeanMethod()) {
-        UnlockedWork.checkBeanMethod(each.method(), each.method().returnType(), mistakes);
-      }
+      found.addAll(ofMethod(each, isRepeatedCron, mistakes));
     }
     mistakes.search(() -> NameConflicts.find(all)).ifPresent(found::addAll);
     mistakes.report(found);
+  }
+
+  /** Checks the methods of a bean whose class was not known at startup. */
+  public static void runLate(
+      Set<LockOperation> operations, Predicate<LockOperation> isRepeatedCron, Mistakes mistakes) {
+    mistakes.report(
+        operations.stream()
+            .flatMap(each -> ofMethod(each, isRepeatedCron, mistakes).stream())
+            .toList());
+  }
+
+  private static List<Finding> ofMethod(
+      LockOperation operation, Predicate<LockOperation> isRepeatedCron, Mistakes mistakes) {
+    List<Finding> found = new ArrayList<>();
+    mistakes.search(() -> UnlockedWork.find(operation)).ifPresent(found::addAll);
+    if (isRepeatedCron.test(operation)) {
+      found.add(UnlockedWork.cronWithoutJob(operation.method()));
+    }
+    return found;
   }
 
   private static Finding finding(SelfCalls.Bypass call) {

@@ -1,7 +1,10 @@
 package io.holdfast.lock.spring.internal.checks;
 
+import io.holdfast.lock.spring.internal.method.DeferredWork;
+import io.holdfast.lock.spring.internal.method.LockOperation;
 import io.holdfast.lock.spring.internal.method.LockedMethod;
 import io.holdfast.lock.spring.internal.method.SuspectKey;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -11,7 +14,7 @@ import java.util.function.Supplier;
 import org.springframework.boot.ApplicationRunner;
 import org.springframework.boot.CommandLineRunner;
 
-/** Warns of annotations that take a lock, but do not protect the work that they are meant for. */
+/** Reports annotations that take a lock, but do not protect the work that they are meant for. */
 public final class UnlockedWork {
 
   /** Not every functional interface: {@code Instant} has one, and a lookup table is a function. */
@@ -20,20 +23,76 @@ public final class UnlockedWork {
 
   private UnlockedWork() {}
 
+  /** Returns the mistakes that the declaration of one method shows. */
+  static List<Finding> find(LockOperation operation) {
+    LockedMethod locked = operation.method();
+    List<Finding> found = new ArrayList<>();
+    if (operation.isBeanMethod() && isCallback(locked.returnType())) {
+      found.add(lockedBeanMethod(locked));
+    }
+    Class<?> work = locked.unsupportedResult();
+    if (work != null) {
+      found.add(unsupportedResult(locked, work));
+    }
+    if (!locked.isJob()) {
+      operation
+          .names()
+          .corrections()
+          .forEach((name, fix) -> found.add(parameterInName(locked, name, fix)));
+    }
+    return found;
+  }
+
   /**
-   * Warns if a locked {@code @Bean} method returns code that runs later.
+   * Reports a locked {@code @Bean} method that has returned code that runs later.
    *
-   * @param result the declared return type, or the class of an object that the method has returned
+   * @throws IllegalStateException if the application refuses that
    */
   public static void checkBeanMethod(LockedMethod locked, Class<?> result, Mistakes mistakes) {
     if (mistakes.search(() -> isCallback(result)).orElse(false)) {
-      String problem =
-          "%s is a @Bean method, so it holds its lock only while it creates the bean. The lambda or callback that it returns runs without the lock"
-              .formatted(locked);
-      String fix =
-          "Move the work and the annotation to another bean, and call it from the callback";
-      mistakes.warn(new Finding("locked-bean-method", locked.toString(), problem, fix));
+      mistakes.report(lockedBeanMethod(locked));
     }
+  }
+
+  private static Finding lockedBeanMethod(LockedMethod locked) {
+    return new Finding(
+        "locked-bean-method",
+        locked.toString(),
+        "%s is a @Bean method, so it holds its lock only while it creates the bean. The lambda or callback that it returns runs without the lock"
+            .formatted(locked),
+        "Move the work and the annotation to another bean, and call it from the callback");
+  }
+
+  /** Returns the finding for an asynchronous result whose end Holdfast does not await. */
+  public static Finding unsupportedResult(LockedMethod locked, Class<?> work) {
+    return new Finding(
+        "unsupported-result",
+        locked.toString(),
+        "%s: it returns %s, whose work can go on after the lock has been released"
+            .formatted(locked, work.getName()),
+        work.getName().equals(DeferredWork.GRPC_OBSERVER)
+            ? "Move the annotation to another bean, and call that bean from the observer"
+            : "Wait for the work in the method, or convert the result to a CompletionStage, Mono or"
+                + " Flux");
+  }
+
+  private static Finding parameterInName(LockedMethod locked, String name, String correction) {
+    return new Finding(
+        "parameter-in-name",
+        locked.toString(),
+        "%s: its name \"%s\" is not evaluated, so calls with different values would share one lock"
+            .formatted(locked, name),
+        "For one lock per value, give this method " + correction);
+  }
+
+  /** Returns the finding for a cron schedule whose lock is free when the next instance asks. */
+  static Finding cronWithoutJob(LockedMethod locked) {
+    return new Finding(
+        "cron-without-job",
+        locked.toString(),
+        "%s has a cron schedule, and would run on every instance, one after the other, because @DistributedLock only prevents overlap"
+            .formatted(locked),
+        "Replace that annotation with @DistributedJob, which runs it once for each time");
   }
 
   /** The class of a lambda is synthetic. */

@@ -50,7 +50,7 @@ public enum ExecutionModel {
       ResolvableType continuation =
           ResolvableType.forMethodParameter(method, method.getParameterCount() - 1, locked.type());
       requireFinished(DeferredWork.find(continuation.getGeneric()), locked);
-      warnOfUnsupported(continuation.getGeneric(), locked);
+
       return COROUTINE;
     }
     if (isOfWebRequest(returned, locked)) {
@@ -59,7 +59,7 @@ public enum ExecutionModel {
     Class<?> type = locked.returnType();
     requireFinished(DeferredWork.isWithoutEnd(type) ? type : null, locked);
     requireFinished(DeferredWork.within(returned), locked);
-    warnOfUnsupported(returned, locked);
+
     if (CompletionStage.class.isAssignableFrom(type)) {
       if (!type.isAssignableFrom(CompletableFuture.class)) {
         throw locked.invalid(
@@ -103,13 +103,6 @@ public enum ExecutionModel {
           "it returns %s, whose work can go on after the lock has been released"
               .formatted(work.getSimpleName()),
           "Return the result itself, or a CompletableFuture, Mono or Flux of it");
-    }
-  }
-
-  private static void warnOfUnsupported(ResolvableType result, LockedMethod locked) {
-    Class<?> work = DeferredWork.findUnsupported(result);
-    if (work != null) {
-      locked.warnOfUnsupportedResult(work);
     }
   }
 

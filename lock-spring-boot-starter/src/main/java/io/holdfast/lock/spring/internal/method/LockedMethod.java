@@ -11,11 +11,14 @@ import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.core.DefaultParameterNameDiscoverer;
 import org.springframework.core.GenericTypeResolver;
+import org.springframework.core.KotlinDetector;
 import org.springframework.core.ParameterNameDiscoverer;
+import org.springframework.core.ResolvableType;
 import org.springframework.core.annotation.MergedAnnotations;
 import org.springframework.core.annotation.MergedAnnotations.SearchStrategy;
 import org.springframework.scheduling.annotation.Scheduled;
@@ -88,17 +91,14 @@ public record LockedMethod(
     LOG.warn("{} is fenced, but {}", this, problem);
   }
 
-  /** Logs that the lock is not held for the work that the method returns. */
-  public void warnOfUnsupportedResult(Class<?> work) {
-    LOG.warn(
-        "@{} on {}: it returns {}, whose work can go on after the lock has been released. {}",
-        (isJob() ? DistributedJob.class : DistributedLock.class).getSimpleName(),
-        this,
-        work.getName(),
-        work.getName().equals(DeferredWork.GRPC_OBSERVER)
-            ? "Move the annotation to another bean, and call that bean from the observer"
-            : "Wait for the work in the method, or convert the result to a CompletionStage, Mono or"
-                + " Flux");
+  /** Returns the declared asynchronous type whose end Holdfast does not await; null if none. */
+  public @Nullable Class<?> unsupportedResult() {
+    // The last parameter of a suspending function receives the result.
+    return DeferredWork.findUnsupported(
+        KotlinDetector.isSuspendingFunction(method)
+            ? ResolvableType.forMethodParameter(method, method.getParameterCount() - 1, type)
+                .getGeneric()
+            : ResolvableType.forMethodReturnType(method, type));
   }
 
   /** Returns whether a class file contains the parameter names. */

@@ -8,6 +8,8 @@ import io.holdfast.lock.spring.DistributedLock;
 import io.holdfast.lock.spring.core.LockFixture;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import kotlinx.coroutines.Deferred;
 import kotlinx.coroutines.Job;
 import org.junit.jupiter.api.Test;
@@ -19,7 +21,7 @@ import org.springframework.boot.test.system.OutputCaptureExtension;
 import scala.concurrent.Future;
 import scala.concurrent.Promise;
 
-/** The asynchronous results of libraries that Holdfast does not support cause a warning. */
+/** The asynchronous results of libraries that Holdfast does not support fail the start. */
 @ExtendWith(OutputCaptureExtension.class)
 class UnsupportedResultTest extends LockFixture {
 
@@ -85,24 +87,41 @@ class UnsupportedResultTest extends LockFixture {
         "chat: it returns dev.langchain4j.service.TokenStream",
         "launched: it returns kotlinx.coroutines.Job"
       })
-  void declaredType_causesAWarningAtStartup(String problem, CapturedOutput log) {
-    application().withBean(Unfinished.class).run(context -> assertThat(context).hasNotFailed());
-
-    assertThat(log.getAll()).containsOnlyOnce("Unfinished." + problem + ", " + WARNING);
+  void declaredType_failsTheStart(String problem) {
+    application()
+        .withBean(Unfinished.class)
+        .run(
+            context ->
+                assertThat(context)
+                    .getFailure()
+                    .hasMessageContaining("Unfinished." + problem + ", " + WARNING));
   }
 
   @Test
-  void observerOfGrpc_causesAWarningWithItsOwnFix(CapturedOutput log) {
+  void observerOfGrpc_hasItsOwnFix() {
     application()
         .withBean(Unfinished.class)
-        .withPropertyValues("holdfast.lock.mistakes=fail")
-        .run(context -> assertThat(context).hasNotFailed());
+        .run(
+            context ->
+                assertThat(context)
+                    .getFailure()
+                    .hasMessageContaining(
+                        "Unfinished.upload: it returns io.grpc.stub.StreamObserver, "
+                            + WARNING
+                            + ". Move the annotation to another bean"));
+  }
 
-    assertThat(log.getAll())
-        .containsOnlyOnce(
-            "Unfinished.upload: it returns io.grpc.stub.StreamObserver, "
-                + WARNING
-                + ". Move the annotation to another bean");
+  @Test
+  void acceptedMethods_start() {
+    String entries =
+        Stream.of("scala", "inAList", "inAStage", "launched", "chat", "upload")
+            .map(method -> "unsupported-result:" + Unfinished.class.getName() + "." + method)
+            .collect(Collectors.joining(","));
+
+    application()
+        .withBean(Unfinished.class)
+        .withPropertyValues("holdfast.lock.accepted-mistakes=" + entries)
+        .run(context -> assertThat(context).hasNotFailed());
   }
 
   @Test

@@ -1,6 +1,7 @@
 package io.holdfast.lock.spring.core.key;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.holdfast.lock.spring.DistributedLock;
 import io.holdfast.lock.spring.OnFailure;
@@ -10,17 +11,14 @@ import java.lang.annotation.RetentionPolicy;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.springframework.boot.test.system.CapturedOutput;
-import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.core.annotation.AliasFor;
 import org.springframework.util.ClassUtils;
 
 /** A name that mentions a parameter fails the start, wherever it is declared. */
-@ExtendWith(OutputCaptureExtension.class)
 @Tag("ci")
 class ParameterInNameRefusalTest extends LockFixture {
 
@@ -115,14 +113,29 @@ class ParameterInNameRefusalTest extends LockFixture {
 
   @ParameterizedTest
   @ValueSource(strings = {"{orders}:import", "import:{0}", "import#1:{orders}"})
-  void hashTag_thatLooksLikeAParameter_causesOneWarning(String name, CapturedOutput output) {
-    application()
-        .withPropertyValues("lock.name=" + name)
-        .withBean("first", HashTag.class)
-        .withBean("second", HashTag.class)
-        .run(context -> assertThat(context).hasNotFailed());
+  void hashTag_thatLooksLikeAParameter_failsTheStart_unlessItIsAccepted(String name) {
+    String entry =
+        "holdfast.lock.accepted-mistakes=parameter-in-name:" + HashTag.class.getName() + ".run";
+    ApplicationContextRunner application =
+        application().withPropertyValues("lock.name=" + name).withBean(HashTag.class);
 
-    assertThat(output).containsOnlyOnce("\"%s\" is not evaluated".formatted(name));
+    application.run(
+        context ->
+            assertThat(context)
+                .getFailure()
+                .hasMessageContainingAll("\"%s\" is not evaluated".formatted(name), entry));
+    application.withPropertyValues(entry).run(context -> assertThat(context).hasNotFailed());
+  }
+
+  @Test
+  void hashTag_ofALazyBeanWhoseTypeIsHidden_failsItsCreation() {
+    application()
+        .withPropertyValues("lock.name=import:{0}")
+        .withBean("late", Object.class, HashTag::new, bean -> bean.setLazyInit(true))
+        .run(
+            context ->
+                assertThatThrownBy(() -> context.getBean("late"))
+                    .hasMessageContaining("parameter-in-name"));
   }
 
   @Test

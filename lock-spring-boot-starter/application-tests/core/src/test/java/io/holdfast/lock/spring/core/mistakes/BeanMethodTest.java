@@ -8,9 +8,11 @@ import io.holdfast.lock.spring.core.LockFixture;
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.time.Instant;
+import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -161,23 +163,35 @@ class BeanMethodTest extends LockFixture {
         .withPropertyValues("holdfast.lock.mistakes=fail");
   }
 
+  private static final List<String> CALLBACKS =
+      List.of("runner", "consumer", "namedRunner", "ownLambda", "anonymous", "lazy");
+
+  private static ApplicationContextRunner acceptingAllBut(String refused) {
+    String entries =
+        CALLBACKS.stream()
+            .filter(method -> !method.equals(refused))
+            .map(method -> "locked-bean-method:" + Callbacks.class.getName() + "." + method)
+            .collect(Collectors.joining(","));
+    return failing(Callbacks.class)
+        .withPropertyValues("holdfast.lock.accepted-mistakes=" + entries);
+  }
+
   @ParameterizedTest
   @ValueSource(strings = {"runner", "consumer", "namedRunner", "ownLambda", "anonymous", "lazy"})
-  void callback_causesOneWarningAndNoFailure(String method, CapturedOutput log) {
-    failing(Callbacks.class).run(context -> assertThat(context).hasNotFailed());
-
-    assertThat(log.getAll()).containsOnlyOnce("Callbacks." + method + WARNING);
+  void callback_failsTheStart(String method) {
+    acceptingAllBut(method)
+        .run(
+            context ->
+                assertThat(context)
+                    .getFailure()
+                    .hasMessageContaining("Callbacks." + method + WARNING));
   }
 
   @Test
-  void acceptedMethod_causesNoWarning(CapturedOutput log) {
-    failing(Callbacks.class)
-        .withPropertyValues(
-            "holdfast.lock.accepted-mistakes=locked-bean-method:%s.runner"
-                .formatted(Callbacks.class.getName()))
-        .run(context -> assertThat(context).hasNotFailed());
+  void acceptedMethods_startWithoutAWarning(CapturedOutput log) {
+    acceptingAllBut("").run(context -> assertThat(context).hasNotFailed());
 
-    assertThat(log).doesNotContain("runner" + WARNING).contains("consumer" + WARNING);
+    assertThat(log).doesNotContain(WARNING);
   }
 
   @Test

@@ -332,9 +332,7 @@ class SelfCallTest extends LockFixture {
 
   @Test
   void keyThatOnlyMayDiffer_isAWarning() {
-    assertThat(findingsOf(PerhapsLocked.class))
-        .singleElement()
-        .matches(each -> !each.isRefusable());
+    assertThat(findingsOf(PerhapsLocked.class)).hasSize(2).noneMatch(Finding::isRefusable);
   }
 
   @Test
