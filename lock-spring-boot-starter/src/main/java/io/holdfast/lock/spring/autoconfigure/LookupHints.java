@@ -11,7 +11,9 @@ import org.springframework.aot.hint.ExecutableMode;
 import org.springframework.aot.hint.ReflectionHints;
 import org.springframework.aot.hint.RuntimeHints;
 import org.springframework.aot.hint.RuntimeHintsRegistrar;
+import org.springframework.aot.hint.TypeReference;
 import org.springframework.asm.ClassReader;
+import org.springframework.core.PriorityOrdered;
 import org.springframework.core.io.ClassPathResource;
 import org.springframework.core.io.Resource;
 import org.springframework.core.io.support.PathMatchingResourcePatternResolver;
@@ -35,6 +37,13 @@ final class LookupHints implements RuntimeHintsRegistrar {
 
   @Override
   public void registerHints(RuntimeHints hints, @Nullable ClassLoader loader) {
+    if (ClassUtils.isPresent(ImmediateCacheWrites.CUSTOMIZER, loader)) {
+      hints
+          .proxies()
+          .registerJdkProxy(
+              TypeReference.of(ImmediateCacheWrites.CUSTOMIZER),
+              TypeReference.of(PriorityOrdered.class));
+    }
     Set<String> names = new HashSet<>();
     try {
       Resource unnamed = new ClassPathResource("reflected-classes.txt", LookupHints.class);

@@ -3,8 +3,8 @@ package io.holdfast.lock.spring.libraries;
 import io.holdfast.lock.spring.DistributedJob;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
-import org.springframework.boot.cache.autoconfigure.RedisCacheManagerBuilderCustomizer;
 import org.springframework.context.annotation.Bean;
+import org.springframework.data.redis.cache.RedisCacheManager;
 import org.springframework.data.redis.cache.RedisCacheWriter;
 import org.springframework.data.redis.connection.RedisConnectionFactory;
 import org.springframework.modulith.events.IncompleteEventPublications;
@@ -18,10 +18,9 @@ final class FrameworksCode {
   static class Caching {
 
     @Bean
-    RedisCacheManagerBuilderCustomizer immediateWrites(RedisConnectionFactory connections) {
-      return cache ->
-          cache.cacheWriter(
-              RedisCacheWriter.create(connections, writer -> writer.immediateWrites()));
+    RedisCacheManager cacheManager(RedisConnectionFactory connections) {
+      RedisCacheWriter writer = RedisCacheWriter.create(connections, it -> it.immediateWrites());
+      return RedisCacheManager.builder(writer).build();
     }
   }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.holdfast.lock.spring.DistributedLock;
 import io.holdfast.lock.spring.core.LockFixture;
 import io.holdfast.server.testing.RealRedis;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntConsumer;
@@ -17,6 +18,7 @@ import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.cache.autoconfigure.CacheAutoConfiguration;
+import org.springframework.boot.cache.autoconfigure.RedisCacheManagerBuilderCustomizer;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
@@ -26,8 +28,16 @@ import org.springframework.cache.annotation.CachePut;
 import org.springframework.cache.annotation.Cacheable;
 import org.springframework.cache.annotation.EnableCaching;
 import org.springframework.context.ApplicationContext;
+import org.springframework.context.annotation.Bean;
+import org.springframework.core.Ordered;
+import org.springframework.core.annotation.Order;
+import org.springframework.data.redis.cache.RedisCacheWriter;
+import org.springframework.data.redis.connection.RedisConnectionFactory;
+import org.springframework.data.redis.core.StringRedisTemplate;
+import org.springframework.data.redis.serializer.GenericToStringSerializer;
+import org.springframework.data.redis.serializer.RedisSerializationContext.SerializationPair;
 
-/** Runs the advice for Spring Boot's Redis cache. The cache has a real server of its own. */
+/** Spring Boot's Redis cache writes immediately. The cache has a real server of its own. */
 @DisplayName("Redis cache [real]")
 @Tag("ci")
 @EnabledIf("io.holdfast.server.testing.RealRedis#isAvailable")
@@ -40,6 +50,28 @@ class RedisCacheIT extends LockFixture {
 
   @EnableCaching
   static class Application {}
+
+  static class OwnWriter {
+    @Bean
+    @Order(Ordered.HIGHEST_PRECEDENCE)
+    RedisCacheManagerBuilderCustomizer ownWriter(RedisConnectionFactory connections) {
+      return cache -> cache.cacheWriter(RedisCacheWriter.nonLockingRedisCacheWriter(connections));
+    }
+  }
+
+  static class OwnFormat {
+    @Bean
+    RedisCacheManagerBuilderCustomizer ownFormat() {
+      return cache ->
+          cache.cacheDefaults(
+              cache
+                  .cacheDefaults()
+                  .entryTtl(Duration.ofHours(1))
+                  .serializeValuesWith(
+                      SerializationPair.fromSerializer(
+                          new GenericToStringSerializer<>(Integer.class))));
+    }
+  }
 
   static class Counter {
 
@@ -92,9 +124,6 @@ class RedisCacheIT extends LockFixture {
           .withUserConfiguration(Application.class, Counter.class)
           .withPropertyValues("spring.cache.type=redis", "holdfast.lock.mistakes=fail");
 
-  private final ApplicationContextRunner advised =
-      byDefault.withUserConfiguration(FrameworksCode.Caching.class);
-
   @AfterEach
   void stopCacheServer() {
     server.close();
@@ -113,26 +142,28 @@ class RedisCacheIT extends LockFixture {
   }
 
   @Test
-  void byDefault_lockIsReleasedBeforeThePutArrives(CapturedOutput log) {
-    byDefault.run(
-        context -> {
-          counter(context).set(1); // Connects.
-          server.stop();
-          try {
-            counter(context).set(2);
+  void ownWriter_isKept_andReleasesTheLockBeforeThePutArrives(CapturedOutput log) {
+    byDefault
+        .withUserConfiguration(OwnWriter.class)
+        .run(
+            context -> {
+              counter(context).set(1); // Connects.
+              server.stop();
+              try {
+                counter(context).set(2);
 
-            assertThat(isFree("counter")).isTrue();
-          } finally {
-            server.resume();
-          }
-        });
+                assertThat(isFree("counter")).isTrue();
+              } finally {
+                server.resume();
+              }
+            });
 
     assertThat(log.getAll()).containsOnlyOnce(WARNING);
   }
 
   @Test
-  void immediateWrites_putLosesNoUpdate(CapturedOutput log) {
-    advised.run(
+  void byDefault_putLosesNoUpdate(CapturedOutput log) {
+    byDefault.run(
         context -> {
           onAllThreads(i -> counter(context).put());
 
@@ -144,8 +175,8 @@ class RedisCacheIT extends LockFixture {
 
   /** The statistics make Spring Data Redis copy the writer. */
   @Test
-  void immediateWrites_evictionLosesNoUpdate(CapturedOutput log) {
-    advised
+  void byDefault_evictionLosesNoUpdate(CapturedOutput log) {
+    byDefault
         .withPropertyValues("spring.cache.redis.enable-statistics=true")
         .run(
             context -> {
@@ -158,12 +189,51 @@ class RedisCacheIT extends LockFixture {
   }
 
   @Test
-  void immediateWrites_eachValueIsComputedOnce() {
-    advised.run(
+  void byDefault_eachValueIsComputedOnce() {
+    byDefault.run(
         context -> {
           onAllThreads(order -> counter(context).total(order));
 
           assertThat(counter(context).stored()).isEqualTo(CALLS);
         });
+  }
+
+  @Test
+  void ownSerializerAndTimeToLive_areKept(CapturedOutput log) {
+    byDefault
+        .withUserConfiguration(OwnFormat.class)
+        .run(
+            context -> {
+              counter(context).set(7);
+
+              StringRedisTemplate redis = context.getBean(StringRedisTemplate.class);
+              assertThat(redis.opsForValue().get("counter::value")).isEqualTo("7");
+              assertThat(redis.getExpire("counter::value")).isBetween(1L, 3_600L);
+            });
+    assertThat(log).doesNotContain(WARNING);
+  }
+
+  @Test
+  void ownManager_withTheAdvisedWriter_causesNoWarning(CapturedOutput log) {
+    byDefault
+        .withUserConfiguration(FrameworksCode.Caching.class)
+        .run(
+            context ->
+                assertThat(context).doesNotHaveBean(RedisCacheManagerBuilderCustomizer.class));
+
+    assertThat(log).doesNotContain(WARNING);
+  }
+
+  @Test
+  void applicationWithoutLockedMethods_stillWritesInTheBackground() {
+    withRedisOfBoot(application(), server.port())
+        .withConfiguration(AutoConfigurations.of(CacheAutoConfiguration.class))
+        .withUserConfiguration(Application.class)
+        .withPropertyValues("spring.cache.type=redis")
+        .run(
+            context ->
+                assertThat(context.getBean(CacheManager.class))
+                    .extracting("cacheWriter.asynchronousWrites")
+                    .isEqualTo(true));
   }
 }
