@@ -28,8 +28,13 @@ final class DefaultWaitLimitProcessor implements BeanPostProcessor {
   /** The product of a {@code FactoryBean} gets only this call. */
   @Override
   public Object postProcessAfterInitialization(Object bean, String name) {
-    DefaultLockClient client = ClientBeans.unwrap(bean).orElse(null);
-    if (client != null && hasServletContainer()) {
+    ClientBeans.unwrap(bean).ifPresent(client -> postProcessBeforeInitialization(client, name));
+    return bean;
+  }
+
+  @Override
+  public Object postProcessBeforeInitialization(Object bean, String name) {
+    if (bean instanceof DefaultLockClient client && hasServletContainer()) {
       client.locks().waitLimit().setDefault(this::places, this::currentRequest);
     }
     return bean;

@@ -5,13 +5,13 @@ import io.holdfast.lock.spring.internal.method.LockAnnotations;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
-import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.core.PriorityOrdered;
+import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 
 /**
@@ -55,7 +55,7 @@ final class ImmediateCacheWrites implements BeanFactoryPostProcessor {
   }
 
   private static Class<?> typeOf(String name) {
-    return Objects.requireNonNull(OptionalClasses.find(name));
+    return ClassUtils.resolveClassName(name, ImmediateCacheWrites.class.getClassLoader());
   }
 
   /** Implements the customizer. */

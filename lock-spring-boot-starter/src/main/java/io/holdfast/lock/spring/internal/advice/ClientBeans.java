@@ -23,21 +23,20 @@ public final class ClientBeans {
     if (bean instanceof DefaultLockClient own) {
       return Optional.of(own);
     }
-    // A mock would record the call, and fail a test that expects no calls.
-    if (!(bean instanceof LockClient wrapper) || isLazy(bean) || LockVerification.isMock(bean)) {
+    if (!(bean instanceof LockClient wrapper) || !mayBeWrapper(bean)) {
       return Optional.empty();
     }
     try {
       return LockFactory.ownerOf(wrapper).map(DefaultLockClient.class::cast);
     } catch (RuntimeException e) {
-      LOG.warn(
-          "admin() of the LockClient bean of {} has failed, so the starter's rules for"
-              + " transactions, its options and its limit on waiters may not apply. Declare the"
-              + " wrapped client as a bean too",
-          bean.getClass(),
-          e);
+      LOG.debug("admin() of a LockClient bean has failed", e);
       return Optional.empty();
     }
+  }
+
+  /** Returns false for a mock, which would record a call, and fail a test that expects none. */
+  public static boolean mayBeWrapper(Object bean) {
+    return bean instanceof LockClient && !isLazy(bean) && !LockVerification.isMock(bean);
   }
 
   /** A scoped or lazy proxy would create its target, which is usually a bean of its own. */

@@ -8,6 +8,9 @@
  *       {@code ReleaseCheck} an older lock that is released there.
  *   <li>{@code CommitGuard} refuses a commit after a known loss. {@code ThreadGuards} shows it the
  *       locks that a thread has acquired in code.
+ *   <li>{@code BegunTransaction} shows the transactions that Spring hides: one behind that of
+ *       another manager, and one that has ended, which {@code EndedTransactionCheck} keeps writers
+ *       out of.
  * </ul>
  *
  * <p>{@code TransactionRecord} follows the suspensions and the end of a thread's transaction, and

@@ -1,5 +1,6 @@
 package io.holdfast.lock.spring.core.annotation;
 
+import static io.holdfast.lock.spring.core.LockFixture.wrapped;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -35,6 +36,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Lock;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.aopalliance.intercept.MethodInterceptor;
@@ -44,6 +46,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
@@ -178,12 +181,19 @@ class WebRequestLimitTest extends LockFixture {
 
   private void startInVirtualTime(
       ApplicationContextInitializer<GenericApplicationContext> beans, String... properties) {
+    startInVirtualTime(client -> client, beans, properties);
+  }
+
+  private void startInVirtualTime(
+      UnaryOperator<LockClient> wrapper,
+      ApplicationContextInitializer<GenericApplicationContext> beans,
+      String... properties) {
     MemoryBackend backend = new MemoryBackend(new MemoryBackend.Store(time));
     start(
         context -> {
           context.registerBean(
               LockClient.class,
-              () -> DefaultLockClient.create(backend, LockOptions.defaults(), time));
+              () -> wrapper.apply(DefaultLockClient.create(backend, LockOptions.defaults(), time)));
           beans.initialize(context);
         },
         properties);
@@ -354,9 +364,11 @@ class WebRequestLimitTest extends LockFixture {
         .isEqualTo("redeemed");
   }
 
-  @Test
-  void ownClient_isLimitedToo() {
-    startInVirtualTime(TWENTY_THREADS);
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void ownClient_isLimitedToo(boolean isWrapped) {
+    startInVirtualTime(
+        client -> isWrapped ? wrapped(client) : client, context -> {}, TWENTY_THREADS);
 
     assertThat(callsBesideAStuckHolder(9, () -> get("/coupon")))
         .map(CompletableFuture::join)

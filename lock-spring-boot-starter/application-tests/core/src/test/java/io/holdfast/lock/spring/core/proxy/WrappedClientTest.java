@@ -15,9 +15,14 @@ import java.io.Serial;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.aopalliance.intercept.MethodInterceptor;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.support.AbstractPlatformTransactionManager;
 import org.springframework.transaction.support.DefaultTransactionStatus;
@@ -116,5 +121,17 @@ class WrappedClientTest extends LockFixture {
         context ->
             assertThat(context.getBean(Service.class).validity(context.getBean(LockClient.class)))
                 .isLessThanOrEqualTo(MAX_HOLD));
+  }
+
+  @Test
+  @ExtendWith(OutputCaptureExtension.class)
+  void wrapperThatHidesTheClient_causesAWarning(CapturedOutput log) {
+    ProxyFactory hiding = new ProxyFactory(LockClient.class, (MethodInterceptor) call -> null);
+
+    bare()
+        .withBean("hiding", LockClient.class, () -> (LockClient) hiding.getProxy())
+        .run(context -> assertThat(context).hasNotFailed());
+
+    assertThat(log).containsOnlyOnce("bean 'hiding' does not return the admin()");
   }
 }
