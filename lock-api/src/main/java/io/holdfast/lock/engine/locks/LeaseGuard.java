@@ -41,8 +41,6 @@ final class LeaseGuard implements CallerListener.Guard {
     CERTAIN
   }
 
-  private static final BooleanSupplier OVER = () -> true;
-
   private final HoldCounts holds;
 
   /** Weak, because a lease that is dropped without a release is detected by its collection. */
@@ -78,7 +76,7 @@ final class LeaseGuard implements CallerListener.Guard {
   @Override
   public void onBegin(BooleanSupplier isCompleted) {
     if (isNextOver == null) {
-      isNextOver = reachable().stream().anyMatch(LeaseGuard::isLost) ? OVER : isCompleted;
+      isNextOver = reachable().stream().anyMatch(LeaseGuard::isLost) ? () -> true : isCompleted;
     }
   }
 
@@ -88,7 +86,7 @@ final class LeaseGuard implements CallerListener.Guard {
     LeaseHandle lost =
         all.stream().filter(part -> isLost(part) && mayRefuse(part)).findFirst().orElse(null);
     if (isNextOver == null) {
-      isNextOver = OVER; // The lease was acquired within this transaction.
+      isNextOver = () -> true; // The lease was acquired within this transaction.
     }
     LossReason reason = lost == null ? null : lost.managedLease().lossReason();
     if (lost != null && reason != null) {

@@ -94,6 +94,9 @@ class LockKeyTest extends LockFixture {
 
   private static void inShop(Consumer<Shop> test) {
     application()
+        // An accepted map is still checked like any other value.
+        .withPropertyValues(
+            "holdfast.lock.accepted-mistakes=map-as-key:" + Shop.class.getName() + ".take")
         .withBean(Shop.class)
         .withBean("sequence", Sequence.class)
         .run(context -> test.accept(context.getBean(Shop.class)));
