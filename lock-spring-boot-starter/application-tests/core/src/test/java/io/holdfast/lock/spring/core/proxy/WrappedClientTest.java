@@ -15,6 +15,7 @@ import java.io.Serial;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -31,8 +32,6 @@ import org.springframework.transaction.support.TransactionTemplate;
 /** A client bean that wraps Holdfast's client has the same rules and options. */
 @Tag("ci")
 class WrappedClientTest extends LockFixture {
-
-  private static final Duration MAX_HOLD = Duration.ofMinutes(5);
 
   private final class Manager extends AbstractPlatformTransactionManager {
     @Serial private static final long serialVersionUID = 1;
@@ -57,9 +56,9 @@ class WrappedClientTest extends LockFixture {
   }
 
   static class Service {
-    @DistributedLock("limited")
-    public Duration validity(LockClient locks) {
-      return locks.admin().localLeases().get(0).validity();
+    @DistributedLock("endless")
+    public CompletableFuture<?> endless() {
+      return new CompletableFuture<>();
     }
   }
 
@@ -76,7 +75,7 @@ class WrappedClientTest extends LockFixture {
                       RedisLocks.builder()
                           .uri(redis().uri())
                           .requestTimeout(Duration.ofSeconds(30))
-                          .defaultOptions(LockOptions.builder().maxHold(MAX_HOLD).build())
+                          .defaultOptions(LockOptions.builder().interruptOnLoss(true).build())
                           .connect()));
 
   @Test
@@ -117,10 +116,19 @@ class WrappedClientTest extends LockFixture {
 
   @Test
   void annotatedMethod_inheritsTheOptionsOfTheClient() {
-    application.run(
-        context ->
-            assertThat(context.getBean(Service.class).validity(context.getBean(LockClient.class)))
-                .isLessThanOrEqualTo(MAX_HOLD));
+    application
+        .withPropertyValues("holdfast.lock.shutdown.wait-for-holders=0s")
+        .run(
+            context -> {
+              CompletableFuture<?> result = context.getBean(Service.class).endless();
+
+              forceRelease("endless");
+
+              assertThat(result)
+                  .failsWithin(Duration.ofSeconds(40))
+                  .withThrowableThat()
+                  .withCauseInstanceOf(LeaseLostException.class);
+            });
   }
 
   @Test
