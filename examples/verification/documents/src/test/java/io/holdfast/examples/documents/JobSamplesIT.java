@@ -373,9 +373,9 @@ class JobSamplesIT {
           lost.complete(null);
         });
 
-    lastNight(instances.first());
+    assertThatThrownBy(() -> lastNight(instances.first())).isInstanceOf(LeaseLostException.class);
 
-    assertThatThrownBy(other::join).hasCauseInstanceOf(DuplicateKeyException.class);
+    other.join();
     assertThat(instances.commits()).isOne();
   }
 
