@@ -35,6 +35,11 @@ public abstract class InProcessBackend implements LockBackend {
   }
 
   @Override
+  public CompletionStage<Boolean> looksFree(String mutexName) {
+    return CompletableFuture.completedStage(true);
+  }
+
+  @Override
   public void forget(LeaseKey key) {}
 
   @Override

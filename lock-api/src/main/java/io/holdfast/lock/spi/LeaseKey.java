@@ -10,7 +10,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param lockName the name of the lock
  * @param kind the kind of lock to acquire
- * @param token random and new for each acquisition; proves the right to renew and release
+ * @param token random and new for each acquisition; proves the right to renew and release. The
+ *     mutexes of one {@link LockBackend#acquireAll} share a token
  * @param leaseTime how long a grant lasts without renewal; whole milliseconds
  * @param waitTime how long the acquisition may stay in the wait queue; zero if the acquisition must
  *     not be queued
@@ -40,6 +41,11 @@ public record LeaseKey(
     return new LeaseKey(lockName, kind, token, leaseTime, waitTime, other);
   }
 
+  /** Returns the key of the same acquisition for another mutex of its multi-lock. */
+  public LeaseKey withName(String other) {
+    return new LeaseKey(other, kind, token, leaseTime, waitTime, turn);
+  }
+
   @Override
   public boolean equals(@Nullable Object other) {
     return other instanceof LeaseKey key
@@ -50,7 +56,7 @@ public record LeaseKey(
 
   @Override
   public int hashCode() {
-    return token.hashCode();
+    return 31 * token.hashCode() + lockName.hashCode();
   }
 
   /** Returns only the name of the lock, because tokens must not be logged. */

@@ -3,6 +3,7 @@ package io.holdfast.lock.contract;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.holdfast.lock.DistributedLock;
 import io.holdfast.lock.Lease;
@@ -82,6 +83,54 @@ public abstract class MultiLockContract extends ContractKit {
 
     held.release();
     assertThat(waiter.get(20, SECONDS).parts()).hasSize(3).allMatch(Lease::isHeld);
+  }
+
+  @Test
+  void tryAcquire_thatIsRefused_refusesNoLaterCallOfItsThread() throws Exception {
+    List<String> names = names(20);
+    LockClient client = client();
+    try (Lease held = client().lock(names.get(1), HELD_FOR_AN_HOUR).acquire()) {
+      for (String free : names.subList(15, 20)) {
+        assertThat(client.multiLock(names, HELD_FOR_AN_HOUR).tryAcquire()).isEmpty();
+
+        client.lock(free).tryAcquire().orElseThrow().release();
+      }
+      assertThat(held.isHeld()).isTrue();
+    }
+  }
+
+  @Test
+  void acquire_thatWaitsForAMutex_refusesNoCallForALaterOne() throws Exception {
+    LockClient holder = client();
+    DistributedLock lock = allOfAnotherClient();
+    try (Lease held = holder.lock(first, HELD_FOR_AN_HOUR).acquire()) {
+      for (int round = 0; round < 10; round++) {
+        CompletableFuture<Lease> waiter = lock.acquireAsync().toCompletableFuture();
+
+        holder.lock(third).tryAcquire().orElseThrow().release();
+
+        waiter.cancel(true);
+      }
+      assertThat(held.isHeld()).isTrue();
+    }
+  }
+
+  @Test
+  void close_whileWaitingForTheLastMutex_freesTheOthers() throws Exception {
+    List<String> names = names(20);
+    LockClient closed = clientToClose();
+    LockClient other = client();
+    try (Lease held = other.lock(names.get(19), HELD_FOR_AN_HOUR).acquire()) {
+      CompletableFuture<Lease> waiter =
+          closed.multiLock(names, HELD_FOR_AN_HOUR).acquireAsync().toCompletableFuture();
+      await().until(() -> other.reentrantLock(names.get(18)).isLocked());
+
+      closed.close();
+
+      assertFree(names.subList(0, 19).toArray(String[]::new));
+      assertThat(waiter).failsWithin(Duration.ofSeconds(20));
+      assertThat(held.isHeld()).isTrue();
+    }
   }
 
   @Test

@@ -7,21 +7,26 @@ import io.holdfast.lock.LockClient;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.Test;
+import java.util.stream.Stream;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Multi-locks that race for free mutexes. On a quorum, all of them can be refused. */
 public abstract class SimultaneousMultiLocksContract extends ContractKit {
 
-  @Test
-  void tryAcquire_twiceAtOnceForTheSameNames_hasOneWinner() {
+  @ParameterizedTest
+  @CsvSource({"100, 0", "8, 1"})
+  void tryAcquire_twiceAtOnceForTheSameOrAFewOverlappingNames_hasOneWinner(int count, int shift) {
     List<LockClient> clients = List.of(client(), client());
     for (int round = 0; round < 20; round++) {
       String prefix = name + ":" + round + ":";
-      List<String> names = IntStream.range(0, 100).mapToObj(i -> prefix + i).toList();
+      List<String> names =
+          IntStream.range(100, 100 + count + shift).mapToObj(i -> prefix + i).toList();
 
       var calls =
-          clients.stream()
-              .map(client -> client.multiLock(names, HELD_FOR_AN_HOUR))
+          Stream.of(
+                  clients.get(0).multiLock(names.subList(0, count), HELD_FOR_AN_HOUR),
+                  clients.get(1).multiLock(names.subList(shift, count + shift), HELD_FOR_AN_HOUR))
               .map(lock -> lock.tryAcquireAsync(Duration.ZERO).toCompletableFuture())
               .toList();
 

@@ -67,7 +67,8 @@ public final class SlowBackend implements InvocationHandler {
       return method.invoke(memory, arguments);
     }
     requests.merge(method.getName(), 1, Integer::sum);
-    if (arguments[0] instanceof LeaseKey key && isSilent.test(key.lockName())) {
+    Object subject = arguments[0] instanceof LeaseKey key ? key.lockName() : arguments[0];
+    if (subject instanceof String lockName && isSilent.test(lockName)) {
       return timeOut();
     }
     CompletionStage<?> result = (CompletionStage<?>) method.invoke(memory, arguments);

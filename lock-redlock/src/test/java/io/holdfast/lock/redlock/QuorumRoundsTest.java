@@ -297,6 +297,15 @@ class QuorumRoundsTest {
     assertThat(client.backend().trackedAcquisitions()).isZero();
   }
 
+  @ParameterizedTest
+  @CsvSource({"fff, true", "sff, true", "dff, true", "oos, false", "sfo, false", "fdd, fails"})
+  void looksFree_waitsOnlyForAMajority(String pattern, String outcome) {
+    connect(pattern.length());
+    apply(pattern);
+
+    assertThat(outcomeAfter(MOMENT, client.backend().looksFree(LOCK))).isEqualTo(outcome);
+  }
+
   @Test
   void releaseAll_withMalformedReplies_fails() {
     held("mmm");

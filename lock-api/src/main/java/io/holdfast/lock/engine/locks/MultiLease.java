@@ -10,6 +10,7 @@ import io.holdfast.lock.engine.lease.GrantedLease;
 import io.holdfast.lock.engine.lease.LeaseHandle;
 import io.holdfast.lock.engine.lease.LeaseTimeChange;
 import io.holdfast.lock.engine.lease.ManagedLease;
+import io.holdfast.lock.engine.runtime.Cleanup;
 import io.holdfast.lock.engine.runtime.Engine;
 import java.time.Duration;
 import java.util.Collections;
@@ -18,6 +19,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -167,26 +169,34 @@ final class MultiLease implements GrantedLease {
   /** Releases all parts in parallel, and returns the most severe result. */
   private CompletionStage<ReleaseResult> releaseAll(
       Function<LeaseHandle, CompletionStage<ReleaseResult>> release) {
-    CompletionStage<ReleaseResult> worst =
-        CompletableFuture.completedStage(ReleaseResult.ALREADY_RELEASED);
-    for (CompletionStage<ReleaseResult> one : parts.stream().map(release).toList()) {
-      worst = worst.thenCombine(one, MultiLease::worseOf);
-    }
-    return worst;
+    CompletableFuture<ReleaseResult> all = new CompletableFuture<>();
+    AtomicInteger severity = new AtomicInteger();
+    AtomicInteger pending = new AtomicInteger(parts.size());
+    Consumer<ReleaseResult> onResult =
+        result -> {
+          severity.accumulateAndGet(BY_SEVERITY.indexOf(result), Math::max);
+          if (pending.decrementAndGet() == 0) {
+            all.complete(BY_SEVERITY.get(severity.get()));
+          }
+        };
+    parts.forEach(part -> release.apply(part).thenAccept(onResult));
+    return all;
   }
 
-  private static ReleaseResult worseOf(ReleaseResult one, ReleaseResult other) {
-    return BY_SEVERITY.indexOf(one) > BY_SEVERITY.indexOf(other) ? one : other;
+  private CompletionStage<ReleaseResult> beginRelease() {
+    try (Cleanup.Releases releases = engine.cleanup.releases(parts.size())) {
+      return releaseAll(part -> part.beginReleaseByHolder(releases::add));
+    }
   }
 
   @Override
   public ReleaseResult release() {
-    return engine.cleanup.await(releaseAll(LeaseHandle::beginReleaseByHolder));
+    return engine.cleanup.await(beginRelease());
   }
 
   @Override
   public CompletionStage<ReleaseResult> releaseAsync() {
-    return engine.callbacks.stageOf(releaseAll(LeaseHandle::beginReleaseByHolder));
+    return engine.callbacks.stageOf(beginRelease());
   }
 
   @Override
@@ -196,7 +206,7 @@ final class MultiLease implements GrantedLease {
 
   @Override
   public void releaseQuietly() {
-    parts.forEach(LeaseHandle::releaseQuietly);
+    LeaseHandle.discard(engine, parts);
   }
 
   /** Omits the secret tokens. */

@@ -60,6 +60,9 @@ public final class Cleanup {
   /** A limit of their own, so that releases of leases do not wait behind waiters. */
   private final RequestLimiter leaseLimiter;
 
+  /** For the releases of large multi-locks, so that those of other leases do not wait for them. */
+  private final RequestLimiter largeLeaseLimiter;
+
   /**
    * For releases after a failed request, so that a silent master does not delay acquisitions. Other
    * withdrawals share the limit of acquisitions, because two full limits would overload a slow
@@ -78,6 +81,7 @@ public final class Cleanup {
   Cleanup(LockBackend backend, TimerQueue timers, RequestLimiter limiter) {
     this.limiter = limiter;
     this.leaseLimiter = new RequestLimiter(timers, backend.requestTimeout());
+    this.largeLeaseLimiter = new RequestLimiter(timers, backend.requestTimeout());
     this.retryLimiter = new RequestLimiter(timers, backend.requestTimeout());
     this.backend = backend;
     this.timers = timers;
@@ -96,7 +100,16 @@ public final class Cleanup {
    * for the second release; then such a grant expires after its lease time.
    */
   public void release(LeaseKey key, boolean hasLostReply) {
-    new ReleaseRetry(key, hasLostReply).send(hasLostReply ? retryLimiter : limiter);
+    release(List.of(key), hasLostReply);
+  }
+
+  /** Does the same for mutexes of one server and with one lease time, in few requests. */
+  public void release(List<LeaseKey> keys, boolean hasLostReply) {
+    int most = backend.renewalBatchSize();
+    for (int from = 0; from < keys.size(); from += most) {
+      List<LeaseKey> some = keys.subList(from, Math.min(keys.size(), from + most));
+      new ReleaseRetry(some, hasLostReply).send(hasLostReply ? retryLimiter : limiter);
+    }
   }
 
   /** A request that may free a lock. Closing the client waits for its end. */
@@ -183,21 +196,108 @@ public final class Cleanup {
 
   /** Sends the release of a lease once, now or when it is its turn. */
   public CompletionStage<ReleaseReply> releaseInTurn(LeaseKey key) {
+    return releaseInTurn(key, leaseLimiter);
+  }
+
+  private CompletionStage<ReleaseReply> releaseInTurn(LeaseKey key, RequestLimiter limit) {
     if (batchOfThisThread() != null) {
       return releaseOnce(key);
     }
-    RequestLimiter.Permit permit = leaseLimiter.tryAcquire();
+    RequestLimiter.Permit permit = limit.tryAcquire();
     if (permit != null) {
       return releaseOnce(key).whenComplete((reply, failure) -> permit.release(failure == null));
     }
-    return leaseLimiter.send(
+    return limit.send(
         () ->
             releaseOnce(key)
                 .whenComplete(
                     (reply, failure) -> {
                       confirmed.add(failure == null ? 1 : 0);
-                      leaseLimiter.onProgress();
+                      limit.onProgress();
                     }));
+  }
+
+  /** Starts to collect the releases of a multi-lock with this many mutexes. */
+  public Releases releases(int count) {
+    return new Releases(count);
+  }
+
+  /**
+   * The releases of the mutexes of one multi-lock, each of which is sent once. A backend that takes
+   * mutexes together also releases them together. Only one thread uses the object, and closes it.
+   */
+  public final class Releases implements AutoCloseable {
+
+    private final RequestLimiter limit;
+    private final boolean areBatched;
+    private List<LeaseKey> keys = new ArrayList<>();
+    private List<CompletableFuture<ReleaseReply>> replies = new ArrayList<>();
+
+    private Releases(int count) {
+      this.limit = count <= Engine.SMALL_CALL ? leaseLimiter : largeLeaseLimiter;
+      this.areBatched =
+          count > 1 && backend.acquisitionBatchSize() > 0 && batchOfThisThread() == null;
+    }
+
+    /** Adds a release, and returns its reply. */
+    public CompletionStage<ReleaseReply> add(LeaseKey key) {
+      if (!areBatched) {
+        return releaseInTurn(key, limit);
+      }
+      CompletableFuture<ReleaseReply> reply = new CompletableFuture<>();
+      replies.add(reply);
+      keys.add(key);
+      if (keys.size() == backend.renewalBatchSize()) {
+        send();
+      }
+      return reply;
+    }
+
+    private void send() {
+      List<LeaseKey> some = keys;
+      List<CompletableFuture<ReleaseReply>> futures = replies;
+      keys = new ArrayList<>();
+      replies = new ArrayList<>();
+      // The last reply stands for all, because they are those of one request.
+      limit
+          .send(
+              () -> {
+                releaseTogether(some, futures);
+                return futures.get(futures.size() - 1);
+              })
+          .thenRun(limit::onProgress);
+    }
+
+    /** Sends the remaining releases. */
+    @Override
+    public void close() {
+      if (!keys.isEmpty()) {
+        send();
+      }
+    }
+  }
+
+  /** Sends releases once, and completes the future of each with its reply. */
+  private void releaseTogether(List<LeaseKey> keys, List<CompletableFuture<ReleaseReply>> futures) {
+    List<CompletionStage<ReleaseReply>> answers;
+    try {
+      answers = backend.releaseAll(List.copyOf(keys));
+    } catch (RuntimeException | Error e) {
+      futures.forEach(reply -> reply.completeExceptionally(e));
+      return;
+    }
+    for (int i = 0; i < keys.size(); i++) {
+      CompletableFuture<ReleaseReply> reply = futures.get(i);
+      answers
+          .get(i)
+          .whenComplete(
+              (answer, failure) -> {
+                if (failure == null) {
+                  confirmed.increment();
+                }
+                Stages.complete(reply, answer, failure);
+              });
+    }
   }
 
   /** Sends one release without retries. Returns a failed stage if the backend throws. */
@@ -328,52 +428,42 @@ public final class Cleanup {
       firstReply.whenComplete(
           (reply, failure) ->
               permit(failure == null ? permitsAfter(timers.nanoTime() - sentAt) : 1));
-      List<CompletionStage<ReleaseReply>> answers;
-      try {
-        answers = backend.releaseAll(List.copyOf(some));
-      } catch (RuntimeException | Error e) {
-        futures.forEach(reply -> reply.completeExceptionally(e));
-        return;
-      }
-      for (int i = 0; i < some.size(); i++) {
-        CompletableFuture<ReleaseReply> reply = futures.get(i);
-        answers
-            .get(i)
-            .whenComplete(
-                (answer, failure) -> {
-                  if (failure == null) {
-                    confirmed.increment();
-                    reply.complete(answer);
-                  } else {
-                    reply.completeExceptionally(failure);
-                  }
-                });
-      }
+      releaseTogether(some, futures);
     }
   }
 
   private final class ReleaseRetry {
 
-    private final LeaseKey key;
+    private final List<LeaseKey> keys;
     private final boolean isRepeated;
     private final long expiresAt;
     private final TimerQueue.Timer retryTimer;
     private final PendingRelease pending;
     private Duration backoff = INITIAL_BACKOFF;
 
-    ReleaseRetry(LeaseKey key, boolean isRepeated) {
-      this.key = key;
+    ReleaseRetry(List<LeaseKey> keys, boolean isRepeated) {
+      this.keys = keys;
       this.isRepeated = isRepeated;
       long pauseNanos = isRepeated ? LONGEST_PAUSE.toNanos() : 0;
-      this.expiresAt = timers.nanoTime() + Math.max(key.leaseTime().toNanos(), pauseNanos);
+      this.expiresAt = timers.nanoTime() + Math.max(keys.get(0).leaseTime().toNanos(), pauseNanos);
       this.retryTimer = timers.newTimer(() -> send(retryLimiter));
       this.pending = expectRelease(); // Last, because nothing would end it if this throws.
     }
 
     void send(RequestLimiter limit) {
-      CompletionStage<ReleaseReply> sent =
-          batchOfThisThread() == null ? limit.send(() -> releaseOnce(key)) : releaseOnce(key);
+      CompletionStage<?> sent =
+          batchOfThisThread() == null ? limit.send(this::sendOnce) : sendOnce();
       sent.whenComplete((reply, failure) -> onReply(failure));
+    }
+
+    private CompletionStage<?> sendOnce() {
+      if (keys.size() == 1) {
+        return releaseOnce(keys.get(0));
+      }
+      return Stages.allOf(
+          batchOfThisThread() == null
+              ? backend.releaseAll(keys).stream()
+              : keys.stream().map(Cleanup.this::releaseOnce));
     }
 
     private void onReply(@Nullable Throwable failure) {
@@ -392,7 +482,7 @@ public final class Cleanup {
     private void end() {
       pending.end();
       if (isRepeated) {
-        repeatLater(key);
+        timers.schedule(REPEAT_DELAY, () -> release(keys, false));
       }
     }
 
@@ -401,7 +491,7 @@ public final class Cleanup {
       if (at - expiresAt > 0) {
         LOG.debug(
             "No release of lock '{}' was confirmed before its lease expired",
-            key.lockName(),
+            keys.get(0).lockName(),
             failure);
         end();
         return;

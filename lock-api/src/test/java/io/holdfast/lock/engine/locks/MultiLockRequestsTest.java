@@ -26,7 +26,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** How a multi-lock requests its mutexes: together, and again after a conflict. */
+/** How a multi-lock requests its mutexes where each needs a request, as on several servers. */
 class MultiLockRequestsTest {
 
   private static final LockOptions FOR_AN_HOUR =
@@ -73,28 +73,29 @@ class MultiLockRequestsTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"2, 30, 1", "64, 30, 1", "2, 0, 2", "64, 0, 2"})
-  void freeMutexes_takeOneRoundTrip_orTwoWithoutAWaitTime(int count, int seconds, int expected) {
+  @CsvSource({"2, 30, 2, 2", "64, 30, 2, 128", "8, 0, 8, 8", "64, 0, 3, 127"})
+  void freeMutexes_takeALookAndARequest_unlessTheyAreTakenOneByOne(
+      int count, int seconds, int roundTrips, int requests) {
     fixture.backend.inject(Fault.DELAYS_REPLY);
     CompletableFuture<Lease> call = call(count, waiting(Duration.ofSeconds(seconds)));
 
-    assertThat(roundTripsOf(call)).isEqualTo(expected);
+    assertThat(roundTripsOf(call)).isEqualTo(roundTrips);
     assertThat(fixture.runtime.granted(call).parts()).hasSize(count);
-    assertThat(fixture.backend.requests()).isEqualTo(count);
+    assertThat(fixture.backend.requests()).isEqualTo(requests);
   }
 
   @Test
-  void moreMutexesThanMayBeInFlight_takeAFewRoundTrips() {
+  void moreMutexesThanMayBeInFlight_takeAFewRoundTripsForEachThousand() {
     fixture.backend.inject(Fault.DELAYS_REPLY);
 
-    assertThat(roundTripsOf(call(10_000, FOR_AN_HOUR))).isLessThan(20);
+    assertThat(roundTripsOf(call(10_000, FOR_AN_HOUR))).isLessThan(50);
   }
 
   @Test
   void callWithoutAWaitTime_takesItsFirstMutexAlone() {
     fixture.backend.inject(Fault.DELAYS_REPLY);
 
-    CompletableFuture<Lease> call = call(3, waiting(Duration.ZERO));
+    CompletableFuture<Lease> call = call(20, waiting(Duration.ZERO));
 
     assertThat(call).isNotDone();
     assertThat(List.of(name(1), name(2))).noneMatch(fixture.store::isHeld);
@@ -111,28 +112,59 @@ class MultiLockRequestsTest {
     assertThat(List.of(name(3), name(4))).noneMatch(fixture.store::isHeld);
   }
 
+  @ParameterizedTest
+  @CsvSource({"3, 30", "3, 0", "20, 30", "20, 0"})
+  void busyMutex_neverHoldsALaterOne(int count, int seconds) {
+    holdByOther(1);
+    fixture.backend.inject(Fault.DELAYS_REPLY);
+    var unused = call(count, waiting(Duration.ofSeconds(seconds)));
+
+    for (int round = 0; round < 10; round++) {
+      assertThat(IntStream.range(2, count)).noneMatch(i -> fixture.store.isHeld(name(i)));
+      fixture.backend.sendDelayedReplies();
+    }
+  }
+
   @Test
-  void busyMutex_releasesTheLaterOnesThatAreGrantedAfterItsRefusal() {
-    holdByOther(0);
+  void mutexThatIsTakenAfterTheLook_releasesTheLaterOnes() {
     fixture.backend.inject(Fault.DELAYS_REPLY);
     CompletableFuture<Lease> call = call(3, FOR_AN_HOUR);
+    holdByOther(0);
+    fixture.backend.sendDelayedReplies();
+    assertThat(List.of(name(1), name(2))).allMatch(fixture.store::isHeld);
 
     fixture.backend.sendDelayedReplies();
 
     assertThat(call).isNotDone();
     assertThat(List.of(name(1), name(2))).noneMatch(fixture.store::isHeld);
-    assertThat(fixture.backend.requests()).as("3 probes, 1 wait and 2 releases").isEqualTo(6);
+    assertThat(fixture.backend.requests()).as("3 looks, 3 probes, 1 wait, 2 releases").isEqualTo(9);
   }
 
   @Test
-  void afterAConflict_theWindowDoublesWithEachRoundTrip() {
+  void largeCallWithoutAWaitTime_outlastsACollisionWithACallThatGivesUp() {
+    SlowBackend server = new SlowBackend(fixture.runtime, fixture.store);
+    LockClient client = DefaultLockClient.create(server.backend(), FOR_AN_HOUR, fixture.runtime);
+    CompletableFuture<Lease> call = call(client, 10, waiting(Duration.ZERO));
+    fixture.runtime.advance(Duration.ofMillis(2));
+    Lease collided = holdByOther(5);
+    fixture.runtime.advance(Duration.ofMillis(30));
+    assertThat(call).isNotDone();
+
+    collided.release();
+    fixture.runtime.advance(Duration.ofMillis(30));
+
+    assertThat(fixture.runtime.granted(call).isHeld()).isTrue();
+  }
+
+  @Test
+  void afterAConflict_theGroupsGrowFourfold() {
     Lease held = holdByOther(0);
-    CompletableFuture<Lease> call = call(1 + 2 + 4 + 8 + 16, FOR_AN_HOUR);
+    CompletableFuture<Lease> call = call(1 + 4 + 16 + 64, FOR_AN_HOUR);
     fixture.backend.inject(Fault.DELAYS_REPLY);
 
     held.release();
 
-    assertThat(roundTripsOf(call)).isEqualTo(4);
+    assertThat(roundTripsOf(call)).isEqualTo(3 * 2);
   }
 
   @ParameterizedTest
@@ -145,7 +177,7 @@ class MultiLockRequestsTest {
     held.forEach(Lease::release);
 
     fixture.runtime.granted(call);
-    assertThat(fixture.backend.requests()).isLessThan(6 * 500);
+    assertThat(fixture.backend.requests()).isLessThan(7 * 500);
   }
 
   @Test
@@ -214,7 +246,8 @@ class MultiLockRequestsTest {
   void callWithOnlyARetryTime_isNotRefusedBecauseOfItsOwnLostGrants(int outageMillis) {
     SlowBackend server = new SlowBackend(fixture.runtime, fixture.store);
     LockClient client = DefaultLockClient.create(server.backend(), FOR_AN_HOUR, fixture.runtime);
-    CompletableFuture<Lease> call = call(client, 3, ONLY_RETRYING);
+    CompletableFuture<Lease> call = call(client, 10, ONLY_RETRYING);
+    fixture.runtime.advance(Duration.ofMillis(9)); // Until just before the last look's reply.
     server.timePerRequest = server.requestTimeout.plusMillis(1);
     fixture.runtime.advance(Duration.ofMillis(1));
     assertThat(fixture.store.isHeld(name(2))).as("granted, but the reply is lost").isTrue();
@@ -230,16 +263,84 @@ class MultiLockRequestsTest {
 
   @Test
   void callWithOnlyARetryTime_thatIsRefused_doesNotRetryTheLaterMutexes() {
-    holdByOther(1);
     SlowBackend server = new SlowBackend(fixture.runtime, fixture.store);
-    server.isSilent = name(2)::equals;
     LockClient client = DefaultLockClient.create(server.backend(), FOR_AN_HOUR, fixture.runtime);
-    CompletableFuture<Lease> call = call(client, 3, ONLY_RETRYING);
+    CompletableFuture<Lease> call = call(client, 10, ONLY_RETRYING);
+    fixture.runtime.advance(Duration.ofMillis(2));
+    holdByOther(1);
+    server.isSilent = name(2)::equals;
 
     fixture.runtime.advance(Duration.ofSeconds(5));
 
     assertThat(failureOf(call)).isInstanceOf(LockTimeoutException.class);
-    assertThat(server.requests("acquire")).isEqualTo(3);
+    assertThat(server.requests("acquire")).as("one more for the collision").isEqualTo(10 + 1);
+  }
+
+  @Test
+  void callWithOnlyARetryTime_retriesAMutexWhoseLookHasFailed() {
+    SlowBackend server = new SlowBackend(fixture.runtime, fixture.store);
+    LockClient client = DefaultLockClient.create(server.backend(), FOR_AN_HOUR, fixture.runtime);
+    server.isSilent = name(5)::equals;
+    CompletableFuture<Lease> call = call(client, 10, ONLY_RETRYING);
+    fixture.runtime.advance(Duration.ofSeconds(2));
+    server.isSilent = name -> false;
+
+    fixture.runtime.advance(Duration.ofSeconds(5));
+
+    assertThat(fixture.runtime.granted(call).isHeld()).isTrue();
+  }
+
+  private static CompletableFuture<Lease> callFor(LockClient client, String prefix, int count) {
+    List<String> names = IntStream.range(0, count).mapToObj(i -> prefix + name(i)).toList();
+    return client.multiLock(names).acquireAsync().toCompletableFuture();
+  }
+
+  @Test
+  void largeCallsForASilentMaster_delayNoSmallCallOnOtherMasters() {
+    SlowBackend server = new SlowBackend(fixture.runtime, fixture.store);
+    server.requestTimeout = Duration.ofSeconds(2);
+    server.isSilent = name -> name.startsWith("import") && name.hashCode() % 3 == 0;
+    LockClient client = DefaultLockClient.create(server.backend(), FOR_AN_HOUR, fixture.runtime);
+    IntStream.range(0, 5).forEach(i -> callFor(client, "import" + i, 1_000).isDone());
+    fixture.runtime.advance(Duration.ofMillis(300));
+
+    CompletableFuture<Lease> cart = callFor(client, "cart", 5);
+    fixture.runtime.advance(Duration.ofMillis(50));
+
+    assertThat(cart).isCompleted();
+  }
+
+  @Test
+  void releasesOfLargeCalls_doNotDelayThatOfASingleLock() {
+    SlowBackend server = new SlowBackend(fixture.runtime, fixture.store);
+    server.requestTimeout = Duration.ofSeconds(2);
+    LockClient client = DefaultLockClient.create(server.backend(), FOR_AN_HOUR, fixture.runtime);
+    CompletableFuture<Lease> single = client.lock("x").acquireAsync().toCompletableFuture();
+    List<CompletableFuture<Lease>> large =
+        IntStream.range(0, 4).mapToObj(i -> callFor(client, "import" + i, 1_000)).toList();
+    fixture.runtime.advance(Duration.ofSeconds(20));
+
+    large.subList(0, 2).forEach(call -> fixture.runtime.granted(call).releaseAsync());
+    fixture.runtime.granted(single).releaseAsync();
+    large.subList(2, 4).forEach(call -> fixture.runtime.granted(call).releaseAsync());
+    fixture.runtime.advance(Duration.ofMillis(100));
+
+    assertThat(fixture.store.isHeld("x")).isFalse();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void closeOrShutdown_whileWaitingForTheLastMutex_leavesNoneBehind(boolean isShutdown) {
+    holdByOther(199);
+    CompletableFuture<Lease> call = call(200, FOR_AN_HOUR);
+
+    if (isShutdown) {
+      ClientShutdown.of(fixture.client).orElseThrow().abandon();
+    }
+    fixture.client.close();
+
+    assertThat(call).isCompletedExceptionally();
+    assertThat(IntStream.range(0, 199)).noneMatch(i -> fixture.store.isHeld(name(i)));
   }
 
   @Test
@@ -275,7 +376,7 @@ class MultiLockRequestsTest {
     CompletableFuture<Lease> other = client.lock("x", brief).acquireAsync().toCompletableFuture();
     CompletableFuture<Lease> call = call(client, 10_000, FOR_AN_HOUR);
 
-    fixture.runtime.advance(Duration.ofSeconds(12));
+    fixture.runtime.advance(Duration.ofSeconds(22)); // A look and a request for each mutex.
 
     assertThat(fixture.runtime.granted(call).isHeld()).isTrue();
     assertThat(fixture.runtime.granted(other).isHeld()).isTrue();
@@ -309,9 +410,6 @@ class MultiLockRequestsTest {
     fixture.runtime.advance(Duration.ofSeconds(2));
 
     assertThat(failureOf(call)).isInstanceOf(LockTimeoutException.class);
-    assertThat(ends)
-        .containsOnlyOnce(AcquireEnd.GRANTED, AcquireEnd.TAKEN)
-        .filteredOn(AcquireEnd.CANCELLED::equals)
-        .hasSize(1 + waitSeconds);
+    assertThat(ends).containsExactly(AcquireEnd.GRANTED, AcquireEnd.TAKEN);
   }
 }

@@ -60,7 +60,9 @@ class GrantCasesTest {
   private static Stream<String> sourcesOfBackends() {
     return Stream.of(LockBackend.class, SynchronizerBackend.class, GrantListener.class)
         .flatMap(type -> Stream.of(type.getMethods()))
-        .filter(method -> method.toGenericString().matches(".*(AcquireReply|GrantListener[,)]).*"))
+        .filter(
+            method ->
+                method.toGenericString().matches(".*(AcquireReply|BatchReply|GrantListener[,)]).*"))
         .map(method -> method.getDeclaringClass().getSimpleName() + "." + method.getName());
   }
 

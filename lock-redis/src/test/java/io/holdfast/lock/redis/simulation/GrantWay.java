@@ -7,7 +7,7 @@ import java.util.List;
 enum GrantWay {
 
   /** In the reply to the first request. */
-  REPLY("LockBackend.acquire", "NamedLock.onGranted"),
+  REPLY("LockBackend.acquire", "LockBackend.acquireAll", "NamedLock.onGranted"),
 
   /** In the message that the release of another client publishes. */
   MESSAGE("GrantListener.granted"),

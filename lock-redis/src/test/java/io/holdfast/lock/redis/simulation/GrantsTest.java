@@ -54,6 +54,9 @@ class GrantsTest extends VirtualServerFixture {
 
     /** Returns the script whose reply has the grant, or null if there is none. */
     @Nullable RedisScript grantingScript() {
+      if (way == GrantWay.REPLY && kind == GrantKind.MULTI_LOCK) {
+        return Scripts.ACQUIRE_MANY;
+      }
       return switch (way) {
         case REPLY, POLL, REPEATED_REQUEST ->
             kind.stored().equals(LockKind.MUTEX) ? Scripts.ACQUIRE : Scripts.SHARED_ACQUIRE;

@@ -42,7 +42,7 @@ public final class ReplicaAcknowledger implements AutoCloseable {
    * The maximum number of grants that one WAIT confirms. The script before it then blocks the
    * server no longer than a renewal does.
    */
-  private static final int MAX_BATCH_SIZE = 100;
+  static final int MAX_BATCH_SIZE = 100;
 
   /**
    * How many replicas must acknowledge a grant, and how fast.
@@ -89,7 +89,7 @@ public final class ReplicaAcknowledger implements AutoCloseable {
   /**
    * A failure after a grant is never "without effect", because the engine must release the lock.
    */
-  private static Throwable afterGrant(Throwable failure) {
+  static Throwable afterGrant(Throwable failure) {
     if (!(failure instanceof BackendException known) || !known.isWithoutEffect()) {
       return failure;
     }

@@ -1,8 +1,12 @@
 package io.holdfast.lock.redis.internal.protocol;
 
+import io.holdfast.lock.engine.runtime.Stages;
 import io.holdfast.lock.spi.AcquireReply;
+import io.holdfast.lock.spi.BatchReply;
 import io.holdfast.lock.spi.GrantListener;
 import io.holdfast.lock.spi.LeaseKey;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
@@ -40,6 +44,21 @@ final class ReplicatedGrants implements AutoCloseable {
                 reply instanceof AcquireReply.Granted grant
                     ? acknowledger.acknowledged(key, grant)
                     : CompletableFuture.completedStage(reply));
+  }
+
+  /** Returns the reply for several mutexes, after replicas have acknowledged each grant in it. */
+  CompletionStage<BatchReply> acknowledged(List<LeaseKey> keys, BatchReply reply) {
+    ReplicaAcknowledger acknowledger = replicas;
+    if (acknowledger == null) {
+      return CompletableFuture.completedStage(reply);
+    }
+    List<CompletableFuture<AcquireReply>> all = new ArrayList<>();
+    for (AcquireReply.Granted grant : reply.grants()) {
+      all.add(acknowledger.acknowledged(keys.get(all.size()), grant).toCompletableFuture());
+    }
+    return Stages.allOf(all.stream())
+        .thenApply(done -> all.stream().map(one -> (AcquireReply.Granted) one.join()).toList())
+        .thenApply(grants -> new BatchReply(grants, reply.free()));
   }
 
   /** Returns a listener that delays each grant which arrives as a message in the same way. */

@@ -1,0 +1,181 @@
+package io.holdfast.lock.engine.lease;
+
+import io.holdfast.lock.BackendException;
+import io.holdfast.lock.LockOptions;
+import io.holdfast.lock.engine.runtime.Engine;
+import io.holdfast.lock.engine.runtime.RequestLimiter;
+import io.holdfast.lock.spi.LeaseKey;
+import io.holdfast.lock.spi.LockEvents;
+import io.holdfast.lock.spi.LockKind;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Requests several mutexes of a multi-lock together, and waits for none of them. It gets those
+ * before the first busy one, and keeps no later one. For a call without a wait time, it avoids
+ * taking any mutex if one is busy. Thread-safe.
+ *
+ * <p>One server decides in a script ({@link BatchRequest}). Several servers need a request for each
+ * mutex ({@link ProbeRequest}).
+ */
+public abstract sealed class GroupRequest permits BatchRequest, ProbeRequest {
+
+  /**
+   * What all requests of one call for a multi-lock have in common.
+   *
+   * @param callerId the id of the thread that waits
+   * @param mayWait whether the call has a wait time
+   */
+  public record Call(
+      NamedLocks locks,
+      LockOptions options,
+      int callerId,
+      boolean mayWait,
+      RequestLimiter limiter) {
+
+    Engine engine() {
+      return locks.engine;
+    }
+  }
+
+  /**
+   * The result of a request.
+   *
+   * @param leases those of the first mutexes, which the receiver has to use or discard
+   * @param next the position of the mutex to acquire alone; the number of mutexes if there is none
+   * @param failure null if the request has only found a mutex busy, or has got all
+   */
+  public record Result(List<LeaseHandle> leases, int next, @Nullable Failure failure) {}
+
+  /**
+   * A request that has failed, or that was refused although its mutex looked free.
+   *
+   * @param probe the receiver has to {@linkplain Acquisition#reportProbe report} its end
+   */
+  public record Failure(Acquisition probe, Outcome how) {}
+
+  final Call call;
+  final Engine engine;
+  final List<String> names;
+  private final CompletableFuture<Result> result = new CompletableFuture<>();
+
+  GroupRequest(Call call, List<String> names) {
+    this.call = call;
+    this.engine = call.engine();
+    this.names = names;
+  }
+
+  /** Returns the fewest mutexes for which a request is faster than acquiring them one by one. */
+  public static int minSize(Engine engine) {
+    return engine.backend.acquisitionBatchSize() > 0 ? 2 : 3;
+  }
+
+  /** Returns the most mutexes of one request. */
+  public static int maxSize(Engine engine) {
+    int batchSize = engine.backend.acquisitionBatchSize();
+    return batchSize > 0 ? batchSize : ProbeRequest.MAX_MUTEXES;
+  }
+
+  /** Creates a request that is not started yet. */
+  public static GroupRequest of(Call call, List<String> names) {
+    int batchSize = call.engine().backend.acquisitionBatchSize();
+    // The size is zero until a backend has connected, which may have happened just now.
+    return names.size() <= batchSize
+        ? new BatchRequest(call, names)
+        : new ProbeRequest(call, names);
+  }
+
+  /** Returns a stage that fails only if a step has thrown, as while the memory is full. */
+  public final CompletionStage<Result> result() {
+    return result;
+  }
+
+  /** Sends the request, unless the client is closed or refuses the caller. */
+  public final void start() {
+    Outcome refusal = refusal();
+    if (refusal == null) {
+      send();
+    } else {
+      abort(refusal);
+    }
+  }
+
+  abstract void send();
+
+  final void complete(List<LeaseHandle> leases, int next, @Nullable Failure failure) {
+    if (!result.complete(new Result(leases, next, failure))) {
+      LeaseHandle.discard(engine, leases);
+    }
+  }
+
+  /** Ends a request whose step has thrown, so that its caller does not wait forever. */
+  final @Nullable Void onThrown(Throwable thrown) {
+    result.completeExceptionally(thrown);
+    return null;
+  }
+
+  /** Ends the request soon, unless it has a result. Whatever else it gets is released. */
+  public abstract void abort(Outcome how);
+
+  /** Returns why the caller may not get a lock now, or null if it may. */
+  final @Nullable Outcome refusal() {
+    if (engine.closed) {
+      return new Outcome.Closed();
+    }
+    return call.locks().mayAcquire.test(call.callerId())
+        ? null
+        : Outcome.Unavailable.shuttingDown();
+  }
+
+  final LeaseKey newKey(String name) {
+    return Acquisition.newKey(engine, name, LockKind.MUTEX, call.options(), Duration.ZERO);
+  }
+
+  final LockEvents.Acquiring newListener(LeaseKey key) {
+    return Acquisition.listener(engine, call.options(), key);
+  }
+
+  /** Returns the failure of a request that had no probe of its own. */
+  final Failure failure(LeaseKey key, LockEvents.Acquiring events, Outcome how) {
+    return new Failure(new Acquisition(call, key, events).endedWith(how), how);
+  }
+
+  /** Returns a probe of the first mutex that reports nothing, for the message of an exception. */
+  public final Acquisition asProbe(Outcome how) {
+    return failure(newKey(names.get(0)), LockEvents.Acquiring.UNHEARD, how).probe();
+  }
+
+  /** Sends a request when it is its turn, if it is still wanted then. Otherwise the stage fails. */
+  final <T> CompletionStage<T> sendInTurn(
+      BooleanSupplier isWanted, Supplier<CompletionStage<T>> request) {
+    return call.limiter()
+        .send(
+            () ->
+                isWanted.getAsBoolean()
+                    ? engine.invokeWithTimeout(request)
+                    : CompletableFuture.failedStage(
+                        BackendException.transientFailure("the request was not sent", null)
+                            .withoutEffect()));
+  }
+
+  /** Fails a request that waits for its turn, if the requests before it get no replies. */
+  final void abortIfStalled(BooleanSupplier isDeferred) {
+    if (call.limiter().hasBacklog() && isDeferred.getAsBoolean()) {
+      Duration timeout = engine.backend.requestTimeout();
+      engine.timers.schedule(
+          timeout,
+          () -> {
+            if (call.limiter().isStalled() && isDeferred.getAsBoolean()) {
+              abort(Outcome.Unavailable.withoutReply(timeout));
+            } else {
+              abortIfStalled(isDeferred);
+            }
+          });
+    }
+  }
+}

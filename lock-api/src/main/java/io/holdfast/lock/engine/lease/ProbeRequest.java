@@ -1,0 +1,202 @@
+package io.holdfast.lock.engine.lease;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.holdfast.lock.engine.runtime.Stages;
+import io.holdfast.lock.spi.LeaseKey;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Takes mutexes that may be on several servers, in two round trips. It first looks at all of them,
+ * which changes nothing. It then requests those before the first busy one, each with a probe: an
+ * acquisition that does not wait.
+ *
+ * <pre>
+ * mutex    a        b        c     d     e
+ * look     free     free     busy  free  busy
+ * probe    granted  granted
+ * </pre>
+ *
+ * <p>The look is only a hint. If another call takes a mutex between the look and its probe, the
+ * later mutexes are held for a moment, and released.
+ */
+final class ProbeRequest extends GroupRequest {
+
+  /** Bounds what a conflict or an outage wastes. A client has no more requests in flight. */
+  static final int MAX_MUTEXES = 1_024;
+
+  private enum Phase {
+    LOOKING,
+    /** One thread starts the probes, and then continues with what has happened in the meantime. */
+    STARTING,
+    PROBING,
+    ENDED
+  }
+
+  @GuardedBy("this")
+  private Phase phase = Phase.LOOKING;
+
+  @GuardedBy("this")
+  private final BitSet lookedFree = new BitSet();
+
+  /** The position of the first mutex that is known to be busy, or else the number of mutexes. */
+  @GuardedBy("this")
+  private int busy;
+
+  /** Why the request was aborted, or null. */
+  @GuardedBy("this")
+  private @Nullable Outcome aborted;
+
+  // Only the thread that starts the probes changes the list, before the phase PROBING.
+  private final List<Acquisition> probes = new ArrayList<>();
+
+  /** The leases of the first probes. */
+  @GuardedBy("this")
+  private final List<LeaseHandle> leases = new ArrayList<>();
+
+  ProbeRequest(Call call, List<String> names) {
+    super(call, names);
+    this.busy = names.size();
+  }
+
+  // ---- the look
+
+  @Override
+  void send() {
+    for (int i = 0; i < names.size() && isLookNeeded(i); i++) {
+      int position = i;
+      sendInTurn(() -> isLookNeeded(position), () -> engine.backend.looksFree(names.get(position)))
+          .handle((isFree, failure) -> onLook(position, isFree, failure))
+          .exceptionally(this::onThrown);
+    }
+    abortIfStalled(() -> isLookNeeded(0));
+  }
+
+  private synchronized boolean isLookNeeded(int position) {
+    return phase == Phase.LOOKING && position <= busy;
+  }
+
+  private @Nullable Void onLook(
+      int position, @Nullable Boolean isFree, @Nullable Throwable thrown) {
+    call.limiter().onProgress();
+    int free;
+    synchronized (this) {
+      if (!isLookNeeded(position)) {
+        return null;
+      }
+      if (isFree != null) {
+        lookedFree.set(position, isFree);
+        busy = isFree ? busy : position;
+        // A call without a wait time needs to know only one busy mutex.
+        if (lookedFree.nextClearBit(0) < busy && (isFree || call.mayWait())) {
+          return null;
+        }
+      }
+      free = busy;
+      phase = isFree == null ? Phase.ENDED : Phase.STARTING;
+    }
+    if (isFree == null) {
+      onFailedLook(position, new Outcome.Unavailable(Stages.unwrap(thrown)));
+    } else {
+      startProbes(call.mayWait() || free == names.size() ? free : 0);
+    }
+    return null;
+  }
+
+  /** A single acquisition retries. That of a call with a wait time has to keep the order. */
+  private void onFailedLook(int position, Outcome.Unavailable how) {
+    if (!call.mayWait() && how.isTransient() && !call.options().retryTime().isZero()) {
+      complete(List.of(), position, null);
+    } else {
+      endWithoutProbes(position, how);
+    }
+  }
+
+  private void endWithoutProbes(int position, Outcome how) {
+    LeaseKey key = newKey(names.get(position));
+    complete(List.of(), 0, failure(key, newListener(key), how));
+  }
+
+  // ---- the probes
+
+  private void startProbes(int count) {
+    try {
+      for (String name : names.subList(0, count)) {
+        LeaseKey key = newKey(name);
+        probes.add(call.locks().start(new Acquisition(call, key, newListener(key))));
+      }
+    } catch (RuntimeException | Error e) {
+      abort(new Outcome.Unavailable(e));
+    }
+    synchronized (this) {
+      phase = Phase.PROBING;
+    }
+    probes.forEach(
+        probe -> probe.outcome().thenRun(this::takeResults).exceptionally(this::onThrown));
+    takeResults();
+  }
+
+  /** Takes the results in their order, and ends the request at the first one without a lease. */
+  private void takeResults() {
+    Outcome how;
+    List<LeaseHandle> granted;
+    int free;
+    synchronized (this) {
+      if (phase != Phase.PROBING) {
+        return;
+      }
+      while (nextResult() instanceof Outcome.Granted next) {
+        leases.add((LeaseHandle) next.lease());
+      }
+      how = aborted == null ? nextResult() : aborted;
+      if (how == null && leases.size() < probes.size()) {
+        return;
+      }
+      phase = Phase.ENDED;
+      granted = leases;
+      free = busy;
+    }
+    if (how == null) {
+      complete(granted, free, null);
+    } else {
+      fail(granted, how);
+    }
+  }
+
+  @GuardedBy("this")
+  private @Nullable Outcome nextResult() {
+    return leases.size() < probes.size() ? probes.get(leases.size()).result() : null;
+  }
+
+  private void fail(List<LeaseHandle> granted, Outcome how) {
+    int position = Math.min(granted.size(), names.size() - 1);
+    List<Acquisition> others = probes.subList(granted.size(), probes.size());
+    Failure failure;
+    if (!others.isEmpty() && others.get(0).result() == how) {
+      failure = new Failure(others.get(0), how);
+      others = others.subList(1, others.size());
+    } else {
+      LeaseKey key = newKey(names.get(position));
+      failure = failure(key, newListener(key), how);
+    }
+    others.forEach(Acquisition::abandon);
+    complete(granted, granted.size(), failure);
+  }
+
+  @Override
+  public void abort(Outcome how) {
+    boolean isLooking;
+    synchronized (this) {
+      aborted = aborted == null ? how : aborted;
+      isLooking = phase == Phase.LOOKING;
+      phase = isLooking ? Phase.ENDED : phase;
+    }
+    if (isLooking) {
+      endWithoutProbes(0, how);
+    } else {
+      takeResults();
+    }
+  }
+}
