@@ -8,6 +8,7 @@ import io.holdfast.lock.LeaseState;
 import io.holdfast.lock.ReleaseResult;
 import io.holdfast.lock.engine.lease.GrantedLease;
 import io.holdfast.lock.engine.lease.LeaseHandle;
+import io.holdfast.lock.engine.lease.LeaseSummary;
 import io.holdfast.lock.engine.lease.LeaseTimeChange;
 import io.holdfast.lock.engine.lease.ManagedLease;
 import io.holdfast.lock.engine.runtime.Cleanup;
@@ -45,12 +46,17 @@ final class MultiLease implements GrantedLease {
   private final Engine engine;
   private final List<LeaseHandle> parts;
   private final List<String> names;
+  private final LeaseSummary summary;
+  private final long greatestToken;
 
   /** Creates the lease of parts that are in the order of their names. */
   MultiLease(Engine engine, List<LeaseHandle> parts) {
     this.engine = engine;
     this.parts = List.copyOf(parts);
     this.names = parts.stream().map(Lease::lockName).toList();
+    this.summary = new LeaseSummary(engine, this.parts);
+    this.greatestToken =
+        parts.stream().mapToLong(part -> part.managedLease().fencingToken()).max().orElseThrow();
   }
 
   /** Returns the name of a multi-lock. */
@@ -76,7 +82,8 @@ final class MultiLease implements GrantedLease {
 
   @Override
   public long fencingToken() {
-    return parts.stream().mapToLong(Lease::fencingToken).max().orElseThrow();
+    summary.onUse();
+    return greatestToken;
   }
 
   @Override
@@ -95,6 +102,10 @@ final class MultiLease implements GrantedLease {
 
   @Override
   public LeaseState state() {
+    LeaseState live = summary.liveState();
+    if (live != null) {
+      return live;
+    }
     List<LeaseState> states = parts.stream().map(Lease::state).toList();
     if (states.contains(LeaseState.LOST)) {
       return LeaseState.LOST;
@@ -104,6 +115,9 @@ final class MultiLease implements GrantedLease {
 
   @Override
   public void ensureHeld() {
+    if (summary.liveState() != null) {
+      return;
+    }
     for (LeaseHandle part : parts) {
       if (part.managedLease().lossReason() != null) {
         part.ensureHeld();
@@ -114,7 +128,10 @@ final class MultiLease implements GrantedLease {
 
   @Override
   public Duration validity() {
-    return parts.stream().map(Lease::validity).min(Comparator.naturalOrder()).orElseThrow();
+    Duration live = summary.liveValidity();
+    return live != null
+        ? live
+        : parts.stream().map(Lease::validity).min(Comparator.naturalOrder()).orElseThrow();
   }
 
   @Override

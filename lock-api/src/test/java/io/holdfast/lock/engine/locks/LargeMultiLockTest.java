@@ -80,6 +80,25 @@ class LargeMultiLockTest {
   }
 
   @Test
+  void checksOfALease_readNoPart_whileNothingChanges() {
+    EngineFixture fixture = new EngineFixture();
+    Lease lease =
+        fixture.runtime.granted(
+            fixture.client.multiLock(names(1_000)).acquireAsync().toCompletableFuture());
+    lease.ensureHeld();
+    long before = THREADS.getCurrentThreadAllocatedBytes();
+
+    boolean isHeld = true;
+    for (int i = 0; i < 100; i++) {
+      lease.ensureHeld();
+      isHeld &= lease.isHeld() && !lease.validity().isZero() && lease.fencingToken() > 0;
+    }
+
+    assertThat((THREADS.getCurrentThreadAllocatedBytes() - before) / 100).isLessThan(1_000);
+    assertThat(isHeld).isTrue();
+  }
+
+  @Test
   void tooManyNames_areNotCopied() {
     List<String> endless =
         new AbstractList<>() {

@@ -9,6 +9,7 @@ import io.holdfast.lock.spring.internal.method.LockedMethod;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -59,14 +60,16 @@ public final class FencedCall {
     this.suspendsTransaction = call.operation().transaction().suspends();
     this.lockNames = call.names();
     this.warned = warned;
-    Set<String> names = Set.copyOf(call.names());
     for (SharedLease shared : call.leases()) {
       // A call that has joined a multi-lock may need only some of its locks.
-      boolean needsAll = call.names().equals(shared.request().names());
-      for (Lease part : shared.lease().parts()) {
-        if (needsAll || names.contains(part.lockName())) {
-          leases.add(part);
-        }
+      if (call.names().equals(shared.request().names())) {
+        leases.addAll(shared.lease().parts());
+      } else {
+        call.names().stream()
+            .filter(shared::has)
+            .sorted()
+            .distinct()
+            .forEach(name -> partOf(shared.lease(), name).ifPresent(leases::add));
       }
     }
     FencedCall outer = innermost(call.outer());
@@ -74,6 +77,21 @@ public final class FencedCall {
     Running before = outer == null ? Running.NONE : outer.running;
     this.running = before.with(leases);
     this.addsLeases = running.all().size() > before.all().size();
+  }
+
+  /** Holdfast's own parts are in the order of their names, so a large lease is not read in full. */
+  private static Optional<Lease> partOf(Lease lease, String name) {
+    List<Lease> parts = lease.parts();
+    for (int low = 0, high = parts.size() - 1; low <= high; ) {
+      int middle = (low + high) >>> 1;
+      int order = parts.get(middle).lockName().compareTo(name);
+      if (order == 0) {
+        return Optional.of(parts.get(middle));
+      }
+      low = order < 0 ? middle + 1 : low;
+      high = order < 0 ? high : middle - 1;
+    }
+    return parts.stream().filter(part -> part.lockName().equals(name)).findFirst();
   }
 
   /** Returns the innermost fenced call among a call and its enclosing calls; null if none is. */

@@ -6,8 +6,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.holdfast.lock.Lease;
 import io.holdfast.lock.spring.DistributedLock;
 import io.holdfast.lock.spring.internal.call.CallFixture;
+import java.lang.management.ManagementFactory;
+import java.lang.management.ThreadMXBean;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -88,6 +91,31 @@ class InheritedCallsTest extends CallFixture {
   @Test
   void call_thatSharesPartOfAMultiLock_appliesThatPart() {
     unfenced("ab", fenced("b", applies("b"))).run();
+  }
+
+  @Test
+  void calls_thatShareAnyPartOfALargeMultiLock_applyThatPart() {
+    List<String> names = IntStream.range(0, 21).mapToObj(i -> "k" + i).toList();
+
+    methods.unfenced(
+        names, () -> names.forEach(name -> methods.fenced(List.of(name), applies(name))));
+  }
+
+  /** Unlike the elapsed time, the CPU time of a thread hardly depends on the machine's load. */
+  private long cpuNanosPerNestedCall(int keys) {
+    ThreadMXBean threads = ManagementFactory.getThreadMXBean();
+    List<String> names = IntStream.range(0, keys).mapToObj(i -> "k" + i).toList();
+    long before = threads.getCurrentThreadCpuTime();
+    methods.unfenced(names, () -> names.forEach(name -> methods.fenced(List.of(name), NOTHING)));
+    return (threads.getCurrentThreadCpuTime() - before) / keys;
+  }
+
+  @Test
+  void callForEachPartOfAMultiLock_costsAboutTheSameWithFiftyTimesTheParts() {
+    cpuNanosPerNestedCall(10); // Loads the classes.
+    long few = cpuNanosPerNestedCall(100);
+
+    assertThat(cpuNanosPerNestedCall(5_000)).isLessThan(few * 3);
   }
 
   @Test
