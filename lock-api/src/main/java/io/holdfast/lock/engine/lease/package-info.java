@@ -17,6 +17,9 @@
  *       caller gets a {@code LeaseHandle}, so that a leaked lease can be detected.
  * </ol>
  *
+ * <p>A {@code GroupRequest} gets the free mutexes of a multi-lock together, and a {@code
+ * LeaseSummary} has the state of their leases.
+ *
  * <p>Two classes change the remaining time of a lock: {@code LeaseTimeChange} while its lease is in
  * use, and {@code DelayedRelease} after the lease has ended. {@code ExpiringHold} builds {@code
  * tryHoldFor} on {@code DelayedRelease}. {@code TimedLease} builds the locks of ShedLock and Spring
