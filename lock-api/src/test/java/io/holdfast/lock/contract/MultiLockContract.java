@@ -115,6 +115,20 @@ public abstract class MultiLockContract extends ContractKit {
     }
   }
 
+  /** One Redis needs two scripts for so many. */
+  @Test
+  void acquire_ofHundredsOfMutexes_holdsEachOfThem() throws Exception {
+    List<String> names = names(260);
+    LockClient other = client();
+
+    try (Lease lease = client().multiLock(names, HELD_FOR_AN_HOUR).acquire()) {
+      assertThat(lease.parts()).allMatch(Lease::isHeld).map(Lease::lockName).isEqualTo(names);
+      assertThat(other.lock(names.get(259)).tryAcquire()).isEmpty();
+    }
+
+    assertFree(names.get(0), names.get(259));
+  }
+
   @Test
   void close_whileWaitingForTheLastMutex_freesTheOthers() throws Exception {
     List<String> names = names(20);
