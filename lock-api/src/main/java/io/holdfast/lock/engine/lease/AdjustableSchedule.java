@@ -257,6 +257,11 @@ final class AdjustableSchedule extends VerificationSchedule {
     return pendingChange() != null || !time(LeaseTimes::leaseTime).equals(options.leaseTime());
   }
 
+  /** Returns whether the next request may be for a shorter time than an earlier one. */
+  boolean mayShorten() {
+    return times != null || reuse.isIdle();
+  }
+
   private boolean isUnshortened() {
     return times != null && times().isUnshortened();
   }

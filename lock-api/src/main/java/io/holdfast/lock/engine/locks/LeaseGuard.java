@@ -6,6 +6,7 @@ import io.holdfast.lock.LossReason;
 import io.holdfast.lock.engine.lease.LeaseHandle;
 import io.holdfast.lock.engine.lease.ManagedLease;
 import io.holdfast.lock.engine.runtime.CallerListener;
+import io.holdfast.lock.engine.runtime.ValidLeases;
 import java.lang.ref.WeakReference;
 import java.util.ArrayList;
 import java.util.List;
@@ -94,6 +95,11 @@ final class LeaseGuard implements CallerListener.Guard {
       all.forEach(LeaseHandle::unbind);
       throw lost.managedLease().lossException(reason);
     }
+  }
+
+  @Override
+  public void addTo(ValidLeases leases) {
+    reachable().forEach(part -> part.managedLease().addTo(leases));
   }
 
   private List<LeaseHandle> reachable() {

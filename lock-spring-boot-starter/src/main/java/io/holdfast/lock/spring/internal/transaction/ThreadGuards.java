@@ -2,6 +2,7 @@ package io.holdfast.lock.spring.internal.transaction;
 
 import io.holdfast.lock.LeaseLostException;
 import io.holdfast.lock.engine.runtime.CallerListener.Guard;
+import io.holdfast.lock.engine.runtime.ValidLeases;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BooleanSupplier;
@@ -15,8 +16,13 @@ public final class ThreadGuards {
 
   private static final int MIN_SWEEP_SIZE = 16;
 
-  /** The oldest is first. */
+  /** The guards that the next transaction has to call. The oldest is first. */
   private final List<Guard> guards = new ArrayList<>(2);
+
+  /** The older guards, which have seen a commit. They need no call while no lease is lost. */
+  private final List<Guard> checked = new ArrayList<>();
+
+  private ValidLeases ofChecked = new ValidLeases();
 
   /** Leases that are handed on or left to expire end without a call on this thread. */
   private int sweepSize = MIN_SWEEP_SIZE;
@@ -30,7 +36,7 @@ public final class ThreadGuards {
       CURRENT.set(thread);
     }
     thread.guards.add(guard);
-    if (thread.guards.size() > thread.sweepSize) {
+    if (thread.guards.size() + thread.checked.size() > thread.sweepSize) {
       thread.sweep();
     }
   }
@@ -39,11 +45,19 @@ public final class ThreadGuards {
   public static void onRelease() {
     ThreadGuards thread = CURRENT.get();
     if (thread != null) {
-      List<Guard> guards = thread.guards;
-      while (!guards.isEmpty() && guards.get(guards.size() - 1).hasEnded()) {
-        guards.remove(guards.size() - 1);
-      }
-      thread.removeIfEmpty();
+      thread.dropNewest();
+    }
+  }
+
+  private void dropNewest() {
+    dropNewest(guards);
+    dropNewest(checked);
+    removeIfEmpty();
+  }
+
+  private static void dropNewest(List<Guard> some) {
+    while (!some.isEmpty() && some.get(some.size() - 1).hasEnded()) {
+      some.remove(some.size() - 1);
     }
   }
 
@@ -60,6 +74,11 @@ public final class ThreadGuards {
     if (thread == null) {
       return;
     }
+    if (!thread.ofChecked.isNoneLost()) {
+      thread.guards.addAll(0, thread.checked);
+      thread.checked.clear();
+      thread.ofChecked = new ValidLeases();
+    }
     LeaseLostException first = null;
     for (Guard guard : thread.guards) {
       try {
@@ -68,20 +87,32 @@ public final class ThreadGuards {
         first = first == null ? loss : first;
       }
     }
-    thread.sweep();
+    thread.markAsChecked();
     if (first != null) {
       throw first;
     }
   }
 
+  private void markAsChecked() {
+    for (Guard guard : guards) {
+      if (!guard.hasEnded()) {
+        guard.addTo(ofChecked);
+        checked.add(guard);
+      }
+    }
+    guards.clear();
+    dropNewest();
+  }
+
   private void sweep() {
     guards.removeIf(Guard::hasEnded);
-    sweepSize = Math.max(MIN_SWEEP_SIZE, 2 * guards.size());
+    checked.removeIf(Guard::hasEnded);
+    sweepSize = Math.max(MIN_SWEEP_SIZE, 2 * (guards.size() + checked.size()));
     removeIfEmpty();
   }
 
   private void removeIfEmpty() {
-    if (guards.isEmpty()) {
+    if (guards.isEmpty() && checked.isEmpty()) {
       CURRENT.remove();
     }
   }
