@@ -36,11 +36,11 @@ final class MistakesCode {
     @Transactional
     public void deposit(long id, int amount) {
       Lock lock = locks.reentrantLock("account:" + id);
-      lock.lock();
+      lock.lock(); // refused: the transaction has already begun
       try {
         accounts.store(id, accounts.balance(id) + amount);
       } finally {
-        lock.unlock(); // wrong: the commit comes later
+        lock.unlock();
       }
     }
   }
