@@ -152,7 +152,7 @@ final class BatchRequest extends GroupRequest {
       refusal = new Outcome.Unavailable(e);
     }
     int mayHold = mayHoldOthers ? keys.size() : reply.grants().size();
-    end(leases, reply.free(), refusal, mayHold, mayHoldOthers);
+    end(leases, reply, refusal, mayHold, mayHoldOthers);
   }
 
   @Override
@@ -167,7 +167,7 @@ final class BatchRequest extends GroupRequest {
       mayHoldAll = hasLostReply || inFlight != null;
       isRepeated = hasLostReply;
     }
-    end(List.of(), 0, how, mayHoldAll ? keys.size() : 0, isRepeated);
+    end(List.of(), null, how, mayHoldAll ? keys.size() : 0, isRepeated);
   }
 
   /**
@@ -176,7 +176,11 @@ final class BatchRequest extends GroupRequest {
    * @param mayHold the number of mutexes that the backend may have granted
    */
   private void end(
-      List<LeaseHandle> leases, int free, @Nullable Outcome how, int mayHold, boolean isRepeated) {
+      List<LeaseHandle> leases,
+      @Nullable BatchReply reply,
+      @Nullable Outcome how,
+      int mayHold,
+      boolean isRepeated) {
     int granted = leases.size();
     Failure failure = null;
     try {
@@ -190,7 +194,11 @@ final class BatchRequest extends GroupRequest {
           report(listeners.get(i), i < granted ? AcquireEnd.GRANTED : AcquireEnd.CANCELLED);
         }
       }
-      complete(leases, failure == null ? free : granted, failure);
+      if (reply == null || failure != null) {
+        complete(leases, granted, failure);
+      } else {
+        complete(new Result(leases, reply.free(), null, reply.isRetained()));
+      }
     }
   }
 

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * taking any mutex if one is busy. Thread-safe.
  *
  * <p>One server decides in a script ({@link BatchRequest}). Several servers need a request for each
- * mutex ({@link ProbeRequest}).
+ * mutex ({@link ProbeRequest}), and so do retained mutexes.
  */
 public abstract sealed class GroupRequest permits BatchRequest, ProbeRequest {
 
@@ -49,8 +49,10 @@ public abstract sealed class GroupRequest permits BatchRequest, ProbeRequest {
    * @param leases those of the first mutexes, which the receiver has to use or discard
    * @param next the position of the mutex to acquire alone; the number of mutexes if there is none
    * @param failure null if the request has only found a mutex busy, or has got all
+   * @param isRetained whether a script has stopped at a retained mutex, which probes can recall
    */
-  public record Result(List<LeaseHandle> leases, int next, @Nullable Failure failure) {}
+  public record Result(
+      List<LeaseHandle> leases, int next, @Nullable Failure failure, boolean isRetained) {}
 
   /**
    * A request that has failed, or that was refused although its mutex looked free.
@@ -90,6 +92,11 @@ public abstract sealed class GroupRequest permits BatchRequest, ProbeRequest {
         : new ProbeRequest(call, names);
   }
 
+  /** Creates a request that also gets retained mutexes, for at most {@link #maxSize} names. */
+  public static GroupRequest ofProbes(Call call, List<String> names) {
+    return new ProbeRequest(call, names);
+  }
+
   /** Returns a stage that fails only if a step has thrown, as while the memory is full. */
   public final CompletionStage<Result> result() {
     return result;
@@ -108,8 +115,12 @@ public abstract sealed class GroupRequest permits BatchRequest, ProbeRequest {
   abstract void send();
 
   final void complete(List<LeaseHandle> leases, int next, @Nullable Failure failure) {
-    if (!result.complete(new Result(leases, next, failure))) {
-      LeaseHandle.discard(engine, leases);
+    complete(new Result(leases, next, failure, /* isRetained= */ false));
+  }
+
+  final void complete(Result end) {
+    if (!result.complete(end)) {
+      LeaseHandle.discard(engine, end.leases());
     }
   }
 

@@ -6,6 +6,8 @@ import io.holdfast.lock.spi.LeaseKey;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,7 +22,8 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  *
  * <p>The look is only a hint. If another call takes a mutex between the look and its probe, the
- * later mutexes are held for a moment, and released.
+ * later mutexes are held for a moment, and released. The same happens if a retained mutex is in
+ * use: it looks free, because only a request shows whether its client hands it over.
  */
 final class ProbeRequest extends GroupRequest {
 
@@ -67,11 +70,17 @@ final class ProbeRequest extends GroupRequest {
   void send() {
     for (int i = 0; i < names.size() && isLookNeeded(i); i++) {
       int position = i;
-      sendInTurn(() -> isLookNeeded(position), () -> engine.backend.looksFree(names.get(position)))
+      sendInTurn(() -> isLookNeeded(position), () -> looksFree(names.get(position)))
           .handle((isFree, failure) -> onLook(position, isFree, failure))
           .exceptionally(this::onThrown);
     }
     abortIfStalled(() -> isLookNeeded(0));
+  }
+
+  private CompletionStage<Boolean> looksFree(String name) {
+    return call.locks().isUsedHere(name)
+        ? CompletableFuture.completedStage(!call.locks().isWantedHere(name))
+        : engine.backend.looksFree(name);
   }
 
   private synchronized boolean isLookNeeded(int position) {

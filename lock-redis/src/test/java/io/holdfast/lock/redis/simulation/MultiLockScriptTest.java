@@ -24,6 +24,9 @@ class MultiLockScriptTest extends VirtualServerFixture {
   private static final LockOptions FOR_AN_HOUR =
       LockOptions.builder().leaseTime(Duration.ofHours(1)).build();
 
+  private static final LockOptions RETAINED =
+      LockOptions.builder().retain(Duration.ofMinutes(1)).build();
+
   private final List<String[]> scripts = new ArrayList<>();
   private final LockClient client = connect(scripts::add);
   private final LockClient other = connect();
@@ -128,8 +131,7 @@ class MultiLockScriptTest extends VirtualServerFixture {
 
   @Test
   void mutexThatAnotherClientOnlyRetains_refusesNoCall() {
-    LockOptions retained = LockOptions.builder().retain(Duration.ofMinutes(1)).build();
-    acquireAndRelease(other.lock(name(1), retained));
+    acquireAndRelease(other.lock(name(1), RETAINED));
     assertThat(held(names(0, 3))).containsExactly(name(1));
 
     assertThat(await(call(client, names(0, 3), 0))).isPresent();
@@ -137,17 +139,70 @@ class MultiLockScriptTest extends VirtualServerFixture {
 
   @Test
   void retainedMultiLock_isAcquiredAgainWithoutAScript_untilAnotherClientAsks() {
-    LockOptions retained = LockOptions.builder().retain(Duration.ofMinutes(1)).build();
-    acquireAndRelease(client.multiLock(names(0, 3), retained));
+    acquireAndRelease(client.multiLock(names(0, 3), RETAINED));
     network.advance(Duration.ofMillis(10));
     scripts.clear();
 
-    Lease again = acquire(client.multiLock(names(0, 3), retained));
+    Lease again = acquire(client.multiLock(names(0, 3), RETAINED));
     await(again.releaseAsync());
 
     assertThat(scripts).isEmpty();
     assertThat(await(call(other, names(0, 3), 0)).orElseThrow().fencingToken(name(0)))
         .isGreaterThan(again.fencingToken());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"20, 0, 10", "20, 30, 6", "500, 30, 40"})
+  void mutexesThatAnotherClientRetains_areRecalledTogether(
+      int count, int waitSeconds, int roundTrips) {
+    acquireAndRelease(other.multiLock(names(0, count), RETAINED));
+    network.advance(Duration.ofMillis(10));
+
+    CompletableFuture<Optional<Lease>> call = call(client, names(0, count), waitSeconds);
+    network.advance(ONE_WAY.multipliedBy(2L * roundTrips));
+
+    assertThat(call.getNow(Optional.empty())).isPresent();
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 30})
+  void mutexesThatThisClientRetains_costNoRoundTripEach(int waitSeconds) {
+    IntStream.range(0, 50).forEach(i -> acquireAndRelease(client.lock(name(2 * i), RETAINED)));
+
+    CompletableFuture<Optional<Lease>> call = call(client, names(0, 100), waitSeconds);
+    network.advance(ONE_WAY.multipliedBy(2 * 8));
+
+    assertThat(call.getNow(Optional.empty())).isPresent();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void fewRetainedMutexes_leaveMostOthersToScripts(boolean isRetainedHere) {
+    acquireAndRelease((isRetainedHere ? client : other).multiLock(names(500, 502), RETAINED));
+    scripts.clear();
+
+    assertThat(await(call(client, names(0, 1_000), 30))).isPresent();
+
+    assertThat(scripts).hasSizeLessThan(100);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void twoCallsWithoutAWaitTime_forRetainedMutexes_haveOneWinner(boolean isFirstRetained) {
+    for (int delay = 0; delay < 10; delay++) {
+      List<String> names = names(2 * delay, 2 * delay + 2);
+      if (isFirstRetained) {
+        acquireAndRelease(client.lock(names.get(0), RETAINED));
+      }
+      acquireAndRelease(other.lock(names.get(1), RETAINED));
+      network.advance(Duration.ofMillis(10));
+
+      var first = client.multiLock(names, RETAINED).tryAcquireAsync(Duration.ZERO);
+      network.advance(ONE_WAY.multipliedBy(delay));
+      var second = other.multiLock(names, RETAINED).tryAcquireAsync(Duration.ZERO);
+
+      assertThat(List.of(await(first), await(second))).filteredOn(Optional::isPresent).hasSize(1);
+    }
   }
 
   @Test

@@ -29,8 +29,9 @@ record BatchAcquisition(ScriptExecutor redis, RedisKeys keys, ScriptArguments ar
    * @param from the position of its first mutex
    * @param end the position of its first busy mutex, or else the one after its last mutex
    * @param fencingToken zero if it has taken no mutex
+   * @param isRetained whether the busy mutex is retained
    */
-  record Reply(int from, int end, long fencingToken, long serverMicros) {}
+  record Reply(int from, int end, long fencingToken, long serverMicros, boolean isRetained) {}
 
   /** Returns the replies up to that of the first script that has found a busy mutex. */
   CompletionStage<List<Reply>> of(List<LeaseKey> mutexes, String content, boolean isAllOrNone) {
@@ -74,7 +75,7 @@ record BatchAcquisition(ScriptExecutor redis, RedisKeys keys, ScriptArguments ar
     for (CompletableFuture<List<Long>> answer : answers) {
       List<Long> values = answer.join();
       int free = Math.toIntExact(values.get(0));
-      replies.add(new Reply(from, from + free, values.get(1), values.get(2)));
+      replies.add(new Reply(from, from + free, values.get(1), values.get(2), values.get(3) == 1));
       if (free < RedisBackend.BATCH_SIZE) {
         break;
       }

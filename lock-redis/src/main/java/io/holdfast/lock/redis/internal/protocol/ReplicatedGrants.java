@@ -58,7 +58,7 @@ final class ReplicatedGrants implements AutoCloseable {
     }
     return Stages.allOf(all.stream())
         .thenApply(done -> all.stream().map(one -> (AcquireReply.Granted) one.join()).toList())
-        .thenApply(grants -> new BatchReply(grants, reply.free()));
+        .thenApply(grants -> new BatchReply(grants, reply.free(), reply.isRetained()));
   }
 
   /** Returns a listener that delays each grant which arrives as a message in the same way. */
