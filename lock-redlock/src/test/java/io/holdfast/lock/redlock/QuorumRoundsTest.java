@@ -298,7 +298,15 @@ class QuorumRoundsTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"fff, true", "sff, true", "dff, true", "oos, false", "sfo, false", "fdd, fails"})
+  @CsvSource({
+    "fff, true",
+    "sff, true",
+    "dff, true",
+    "oos, false",
+    "sfo, true",
+    "off, true",
+    "fdd, fails"
+  })
   void looksFree_waitsOnlyForAMajority(String pattern, String outcome) {
     connect(pattern.length());
     apply(pattern);
