@@ -113,9 +113,14 @@ final class MultiLease implements GrantedLease {
     return states.stream().max(Comparator.naturalOrder()).orElseThrow();
   }
 
+  /** Returns false if a part may have ended. Takes constant time, and shows the caller no loss. */
+  boolean isSurelyLive() {
+    return summary.liveState() != null;
+  }
+
   @Override
   public void ensureHeld() {
-    if (summary.liveState() != null) {
+    if (isSurelyLive()) {
       return;
     }
     for (LeaseHandle part : parts) {

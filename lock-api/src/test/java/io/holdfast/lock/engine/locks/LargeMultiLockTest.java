@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import com.sun.management.ThreadMXBean;
 import io.holdfast.lock.DistributedLock;
 import io.holdfast.lock.Lease;
+import io.holdfast.lock.ReentrantDistributedLock;
 import io.holdfast.lock.engine.EngineFixture;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
@@ -92,6 +93,22 @@ class LargeMultiLockTest {
     for (int i = 0; i < 100; i++) {
       lease.ensureHeld();
       isHeld &= lease.isHeld() && !lease.validity().isZero() && lease.fencingToken() > 0;
+    }
+
+    assertThat((THREADS.getCurrentThreadAllocatedBytes() - before) / 100).isLessThan(1_000);
+    assertThat(isHeld).isTrue();
+  }
+
+  @Test
+  void checksOfAReentrantLock_readNoPart_whileNothingChanges() {
+    ReentrantDistributedLock lock =
+        new EngineFixture().client.multiLock(names(1_000)).asReentrantLock();
+    assertThat(lock.tryLock()).isTrue();
+    boolean isHeld = lock.isHeldByCurrentThread() && lock.lease().isHeld();
+    long before = THREADS.getCurrentThreadAllocatedBytes();
+
+    for (int i = 0; i < 100; i++) {
+      isHeld &= lock.isHeldByCurrentThread() && lock.lease().isHeld();
     }
 
     assertThat((THREADS.getCurrentThreadAllocatedBytes() - before) / 100).isLessThan(1_000);
