@@ -181,6 +181,16 @@ class MultiLockRequestsTest {
   }
 
   @Test
+  void callsOfOneClientForTheSameMutexes_shareTheirRequests() {
+    fixture.backend.inject(Fault.DELAYS_REPLY);
+    IntStream.range(0, 100).forEach(i -> call(5, FOR_AN_HOUR).isDone());
+
+    fixture.backend.sendDelayedReplies();
+
+    assertThat(fixture.backend.requests()).isLessThan(20);
+  }
+
+  @Test
   void mutexThatThisClientHolds_isAwaitedBeforeTheLaterOnesAreRequested() {
     fixture.runtime.granted(fixture.client.lock(name(0)).acquireAsync().toCompletableFuture());
 

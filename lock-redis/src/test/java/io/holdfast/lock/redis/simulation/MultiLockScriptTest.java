@@ -118,6 +118,26 @@ class MultiLockScriptTest extends VirtualServerFixture {
   }
 
   @Test
+  void burstOfCallsForTheSameMutexes_isServedInItsOrder() {
+    warmUp(client);
+    List<Integer> served = new ArrayList<>();
+    for (int i = 0; i < 100; i++) {
+      int number = i;
+      var unused =
+          call(client, names(0, 3), 30)
+              .thenAccept(
+                  lease -> {
+                    served.add(number);
+                    lease.orElseThrow().releaseAsync();
+                  });
+    }
+
+    network.advance(Duration.ofSeconds(1));
+
+    assertThat(served).hasSize(100).isSorted();
+  }
+
+  @Test
   void freeMutexWithAWaiter_isLeftToThatWaiter() {
     acquire(connect().lock(name(1)));
     CompletableFuture<Lease> waiter = other.lock(name(1)).acquireAsync().toCompletableFuture();
