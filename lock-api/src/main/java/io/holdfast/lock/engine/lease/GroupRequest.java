@@ -89,12 +89,16 @@ public abstract sealed class GroupRequest permits BatchRequest, ProbeRequest {
     // The size is zero until a backend has connected, which may have happened just now.
     return names.size() <= batchSize
         ? new BatchRequest(call, names)
-        : new ProbeRequest(call, names);
+        : ofProbes(call, names, /* looksFirst= */ true);
   }
 
-  /** Creates a request that also gets retained mutexes, for at most {@link #maxSize} names. */
-  public static GroupRequest ofProbes(Call call, List<String> names) {
-    return new ProbeRequest(call, names);
+  /**
+   * Creates a request that also gets retained mutexes, for at most {@link #maxSize} names.
+   *
+   * @param looksFirst false to assume that all mutexes are free
+   */
+  public static GroupRequest ofProbes(Call call, List<String> names, boolean looksFirst) {
+    return new ProbeRequest(call, names, looksFirst);
   }
 
   /** Returns a stage that fails only if a step has thrown, as while the memory is full. */

@@ -38,6 +38,8 @@ final class ProbeRequest extends GroupRequest {
     ENDED
   }
 
+  private final boolean looksFirst;
+
   @GuardedBy("this")
   private Phase phase = Phase.LOOKING;
 
@@ -59,8 +61,9 @@ final class ProbeRequest extends GroupRequest {
   @GuardedBy("this")
   private final List<LeaseHandle> leases = new ArrayList<>();
 
-  ProbeRequest(Call call, List<String> names) {
+  ProbeRequest(Call call, List<String> names, boolean looksFirst) {
     super(call, names);
+    this.looksFirst = looksFirst;
     this.busy = names.size();
   }
 
@@ -68,6 +71,10 @@ final class ProbeRequest extends GroupRequest {
 
   @Override
   void send() {
+    if (!looksFirst && skipLook()) {
+      startProbes(names.size());
+      return;
+    }
     for (int i = 0; i < names.size() && isLookNeeded(i); i++) {
       int position = i;
       sendInTurn(() -> isLookNeeded(position), () -> looksFree(names.get(position)))
@@ -75,6 +82,12 @@ final class ProbeRequest extends GroupRequest {
           .exceptionally(this::onThrown);
     }
     abortIfStalled(() -> isLookNeeded(0));
+  }
+
+  /** Returns false if the request was aborted before its start. */
+  private synchronized boolean skipLook() {
+    phase = phase == Phase.LOOKING ? Phase.STARTING : phase;
+    return phase == Phase.STARTING;
   }
 
   private CompletionStage<Boolean> looksFree(String name) {

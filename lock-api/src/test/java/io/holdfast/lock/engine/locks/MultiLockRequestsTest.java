@@ -85,10 +85,22 @@ class MultiLockRequestsTest {
   }
 
   @Test
-  void moreMutexesThanMayBeInFlight_takeAFewRoundTripsForEachThousand() {
+  void moreMutexesThanMayBeInFlight_takeAFewRoundTrips() {
     fixture.backend.inject(Fault.DELAYS_REPLY);
 
-    assertThat(roundTripsOf(call(10_000, FOR_AN_HOUR))).isLessThan(50);
+    assertThat(roundTripsOf(call(10_000, FOR_AN_HOUR))).isLessThan(30);
+  }
+
+  @Test
+  void busyMutex_afterAThousandFreeOnes_isAwaitedWithoutTheLaterOnes() {
+    Lease held = holdByOther(1_100);
+    CompletableFuture<Lease> call = call(1_200, FOR_AN_HOUR);
+    fixture.runtime.advance(Duration.ofSeconds(1));
+    assertThat(IntStream.range(1_101, 1_200)).noneMatch(i -> fixture.store.isHeld(name(i)));
+
+    held.release();
+
+    assertThat(fixture.runtime.granted(call).isHeld()).isTrue();
   }
 
   @Test
@@ -177,7 +189,7 @@ class MultiLockRequestsTest {
     held.forEach(Lease::release);
 
     fixture.runtime.granted(call);
-    assertThat(fixture.backend.requests()).isLessThan(7 * 500);
+    assertThat(fixture.backend.requests()).isLessThan(6 * 500);
   }
 
   @Test
@@ -386,7 +398,7 @@ class MultiLockRequestsTest {
     CompletableFuture<Lease> other = client.lock("x", brief).acquireAsync().toCompletableFuture();
     CompletableFuture<Lease> call = call(client, 10_000, FOR_AN_HOUR);
 
-    fixture.runtime.advance(Duration.ofSeconds(22)); // A look and a request for each mutex.
+    fixture.runtime.advance(Duration.ofSeconds(12));
 
     assertThat(fixture.runtime.granted(call).isHeld()).isTrue();
     assertThat(fixture.runtime.granted(other).isHeld()).isTrue();
