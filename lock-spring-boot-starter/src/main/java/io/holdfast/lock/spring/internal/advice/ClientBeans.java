@@ -28,7 +28,8 @@ public final class ClientBeans {
     }
     try {
       return LockFactory.ownerOf(wrapper).map(DefaultLockClient.class::cast);
-    } catch (RuntimeException e) {
+    } catch (RuntimeException | Error e) {
+      // Also errors, which the unfinished methods of a fake throw, as Kotlin's TODO() does.
       LOG.debug("admin() of a LockClient bean has failed", e);
       return Optional.empty();
     }

@@ -142,4 +142,20 @@ class WrappedClientTest extends LockFixture {
 
     assertThat(log).containsOnlyOnce("bean 'hiding' does not return the admin()");
   }
+
+  /** Kotlin's {@code TODO()} throws an error too. */
+  @Test
+  void fakeWhoseAdminThrowsAnError_starts() {
+    MethodInterceptor unfinished =
+        call -> {
+          if (call.getMethod().getName().equals("admin")) {
+            throw new AssertionError("not implemented");
+          }
+          return null;
+        };
+
+    bare()
+        .withBean(LockClient.class, () -> ProxyFactory.getProxy(LockClient.class, unfinished))
+        .run(context -> assertThat(context).hasNotFailed());
+  }
 }
