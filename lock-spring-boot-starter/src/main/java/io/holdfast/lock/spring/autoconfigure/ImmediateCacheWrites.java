@@ -1,5 +1,7 @@
 package io.holdfast.lock.spring.autoconfigure;
 
+import io.holdfast.lock.spring.internal.checks.Finding;
+import io.holdfast.lock.spring.internal.checks.Mistakes;
 import io.holdfast.lock.spring.internal.classpath.OptionalClasses;
 import io.holdfast.lock.spring.internal.method.LockAnnotations;
 import java.lang.reflect.InvocationHandler;
@@ -32,7 +34,7 @@ final class ImmediateCacheWrites implements BeanFactoryPostProcessor {
 
   private static final String CONNECTIONS =
       "org.springframework.data.redis.connection.RedisConnectionFactory";
-  private static final String WRITER = "org.springframework.data.redis.cache.RedisCacheWriter";
+  static final String WRITER = "org.springframework.data.redis.cache.RedisCacheWriter";
   private static final String CONFIGURER =
       "org.springframework.data.redis.cache.RedisCacheWriter$RedisCacheWriterConfigurer";
   private static final String BUILDER =
@@ -100,14 +102,72 @@ final class ImmediateCacheWrites implements BeanFactoryPostProcessor {
           settings ->
               ReflectionUtils.invokeMethod(
                   OptionalClasses.method(CONFIGURER, "immediateWrites"), settings);
-      Object writer =
-          ReflectionUtils.invokeMethod(
-              OptionalClasses.method(WRITER, "create", type, Consumer.class),
-              null,
-              connections,
-              immediate);
+      Consumer<Object> asByDefault = settings -> {};
+      Method create = OptionalClasses.method(WRITER, "create", type, Consumer.class);
+      Writer writer =
+          new Writer(
+              ReflectionUtils.invokeMethod(create, null, connections, immediate),
+              ReflectionUtils.invokeMethod(create, null, connections, asByDefault),
+              Mistakes.of(beans));
       ReflectionUtils.invokeMethod(
-          OptionalClasses.method(BUILDER, "cacheWriter", typeOf(WRITER)), builder, writer);
+          OptionalClasses.method(BUILDER, "cacheWriter", typeOf(WRITER)), builder, writer.proxy());
+    }
+  }
+
+  /**
+   * Writes immediately, except on a thread of the Redis driver. Spring caches the result of an
+   * asynchronous method on the thread that has received the miss. If that thread waited for a reply
+   * that it has to read itself, all its connections would stall until the command times out.
+   */
+  private record Writer(@Nullable Object immediate, @Nullable Object background, Mistakes mistakes)
+      implements InvocationHandler {
+
+    private static final @Nullable Class<?> NETTY_THREAD =
+        OptionalClasses.find("io.netty.util.concurrent.FastThreadLocalThread");
+    private static final @Nullable Class<?> REACTOR_THREAD =
+        OptionalClasses.find("reactor.core.scheduler.NonBlocking");
+
+    private static final Finding BACKGROUND_WRITE =
+        new Finding(
+            "background-cache-writes",
+            "RedisCacheManager",
+            "The Redis cache has been written on a thread of Netty, as for a cached method with an"
+                + " asynchronous result. That thread must not wait, so the write can arrive after a"
+                + " lock has been released, and the next holder can read an old value. This matters"
+                + " only for caches that are used under a lock",
+            "Under a lock, use the cache only in methods that block");
+
+    Object proxy() {
+      Class<?> type = typeOf(WRITER);
+      return Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, this);
+    }
+
+    @Override
+    public @Nullable Object invoke(Object proxy, Method method, Object[] arguments) {
+      if (method.getName().equals("equals")) {
+        return arguments[0] == proxy;
+      }
+      if (method.getName().equals("withStatisticsCollector")) {
+        return new Writer(
+                ReflectionUtils.invokeMethod(method, immediate, arguments),
+                ReflectionUtils.invokeMethod(method, background, arguments),
+                mistakes)
+            .proxy();
+      }
+      // Only a method without a result can return before Redis has replied.
+      if (method.getReturnType() == void.class && mayBeThreadOfDriver()) {
+        mistakes.warn(BACKGROUND_WRITE);
+        return ReflectionUtils.invokeMethod(method, background, arguments);
+      }
+      return ReflectionUtils.invokeMethod(method, immediate, arguments);
+    }
+
+    /** The event loops of WebFlux and R2DBC are Reactor's, and serve no connection to Redis. */
+    private static boolean mayBeThreadOfDriver() {
+      Thread thread = Thread.currentThread();
+      return NETTY_THREAD != null
+          && NETTY_THREAD.isInstance(thread)
+          && (REACTOR_THREAD == null || !REACTOR_THREAD.isInstance(thread));
     }
   }
 }

@@ -8,6 +8,7 @@ import java.util.HashSet;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aot.hint.ExecutableMode;
+import org.springframework.aot.hint.MemberCategory;
 import org.springframework.aot.hint.ReflectionHints;
 import org.springframework.aot.hint.RuntimeHints;
 import org.springframework.aot.hint.RuntimeHintsRegistrar;
@@ -42,7 +43,12 @@ final class LookupHints implements RuntimeHintsRegistrar {
           .proxies()
           .registerJdkProxy(
               TypeReference.of(ImmediateCacheWrites.CUSTOMIZER),
-              TypeReference.of(PriorityOrdered.class));
+              TypeReference.of(PriorityOrdered.class))
+          .registerJdkProxy(TypeReference.of(ImmediateCacheWrites.WRITER));
+      hints
+          .reflection()
+          .registerType(
+              TypeReference.of(ImmediateCacheWrites.WRITER), MemberCategory.INVOKE_PUBLIC_METHODS);
     }
     Set<String> names = new HashSet<>();
     try {

@@ -1,10 +1,13 @@
 package io.holdfast.lock.spring.libraries;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.holdfast.lock.spring.DistributedLock;
 import io.holdfast.lock.spring.core.LockFixture;
 import io.holdfast.server.testing.RealRedis;
+import io.lettuce.core.resource.DefaultEventLoopGroupProvider;
+import io.lettuce.core.resource.EventLoopGroupProvider;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -19,6 +22,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.cache.autoconfigure.CacheAutoConfiguration;
 import org.springframework.boot.cache.autoconfigure.RedisCacheManagerBuilderCustomizer;
+import org.springframework.boot.data.redis.autoconfigure.ClientResourcesBuilderCustomizer;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
@@ -36,6 +40,8 @@ import org.springframework.data.redis.connection.RedisConnectionFactory;
 import org.springframework.data.redis.core.StringRedisTemplate;
 import org.springframework.data.redis.serializer.GenericToStringSerializer;
 import org.springframework.data.redis.serializer.RedisSerializationContext.SerializationPair;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
 
 /** Spring Boot's Redis cache writes immediately. The cache has a real server of its own. */
 @DisplayName("Redis cache [real]")
@@ -235,5 +241,38 @@ class RedisCacheIT extends LockFixture {
                 assertThat(context.getBean(CacheManager.class))
                     .extracting("cacheWriter.asynchronousWrites")
                     .isEqualTo(true));
+  }
+
+  static class Prices {
+    @Cacheable("prices")
+    public Mono<String> price(int id) {
+      return Mono.just("price " + id);
+    }
+  }
+
+  /**
+   * Spring puts the value on the thread that has received the miss, and would receive the reply.
+   */
+  @Test
+  void reactiveMiss_doesNotBlockTheEventLoop_andCausesOneWarning(CapturedOutput log) {
+    EventLoopGroupProvider oneThread = new DefaultEventLoopGroupProvider(1);
+    byDefault
+        .withUserConfiguration(Prices.class)
+        .withBean(
+            ClientResourcesBuilderCustomizer.class,
+            () -> resources -> resources.eventLoopGroupProvider(oneThread))
+        .withPropertyValues("spring.cache.redis.enable-statistics=true")
+        .run(
+            context -> {
+              StringRedisTemplate redis = context.getBean(StringRedisTemplate.class);
+              Prices prices = context.getBean(Prices.class);
+
+              assertThat(Flux.range(0, 100).flatMap(prices::price).count().toFuture())
+                  .succeedsWithin(Duration.ofSeconds(20));
+
+              await().until(() -> redis.hasKey("prices::99"));
+            });
+
+    assertThat(log.getAll()).containsOnlyOnce("background-cache-writes:RedisCacheManager");
   }
 }
