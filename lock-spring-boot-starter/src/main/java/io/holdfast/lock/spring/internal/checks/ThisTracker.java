@@ -54,7 +54,7 @@ final class ThisTracker extends MethodVisitor implements Opcodes {
   private final Body body;
   private final boolean followsParameter;
   private final IntFunction<CallSite> sites;
-  private final Set<String> outerFields;
+  private final Set<String> members;
   private final Consumer<Call> calls;
   private final Map<Label, Frame> frames = new HashMap<>();
 
@@ -68,19 +68,20 @@ final class ThisTracker extends MethodVisitor implements Opcodes {
    * Creates the visitor of one method.
    *
    * @param sites returns the call site for a line of the method
-   * @param outerFields the fields in which inner classes keep the bean; it adds those that it finds
+   * @param members the fields and getters that give the followed value. It adds the fields in which
+   *     inner classes keep the bean
    */
   ThisTracker(
       Body body,
       boolean followsParameter,
       IntFunction<CallSite> sites,
-      Set<String> outerFields,
+      Set<String> members,
       Consumer<Call> calls) {
     super(SpringAsmInfo.ASM_VERSION);
     this.followsParameter = followsParameter;
     this.body = body;
     this.sites = sites;
-    this.outerFields = outerFields;
+    this.members = members;
     this.calls = calls;
   }
 
@@ -129,7 +130,10 @@ final class ThisTracker extends MethodVisitor implements Opcodes {
     int resultSlots = Type.getReturnType(descriptor).getSize();
     boolean hasOneInput =
         Type.getArgumentTypes(descriptor).length == (opcode == INVOKESTATIC ? 1 : 0);
-    if (followsParameter && hasOneInput && resultSlots > 0 && !arguments.isEmpty()) {
+    if (followsParameter
+        && hasOneInput
+        && resultSlots > 0
+        && (!arguments.isEmpty() || members.contains(owner + "." + name))) {
       stack.set(height - 1);
     }
     add(owner, name + descriptor, arguments, opcode == INVOKEVIRTUAL || opcode == INVOKEINTERFACE);
@@ -175,12 +179,16 @@ final class ThisTracker extends MethodVisitor implements Opcodes {
     switch (opcode) {
       // An argument stays the bean, because a Kotlin coroutine restores it from its continuation.
       case ALOAD -> push(1, locals.get(index) || body.beanSlots.contains(index));
-      case ILOAD, FLOAD -> push(1, followsParameter && body.beanSlots.contains(index));
+      case ILOAD, FLOAD -> push(1, holdsParameter(index));
       // A value with two slots is marked in the second.
-      case LLOAD, DLOAD -> push(2, followsParameter && body.beanSlots.contains(index + 1));
-      case LSTORE, DSTORE -> grow(-2);
+      case LLOAD, DLOAD -> push(2, holdsParameter(index + 1));
+      case LSTORE, DSTORE -> locals.set(index + 1, pop(2).get(1));
       default -> locals.set(index, pop(1).get(0));
     }
+  }
+
+  private boolean holdsParameter(int slot) {
+    return followsParameter && (locals.get(slot) || body.beanSlots.contains(slot));
   }
 
   /** Only the compiler's fields count: one of the application may get the proxy later. */
@@ -192,11 +200,11 @@ final class ThisTracker extends MethodVisitor implements Opcodes {
       case PUTSTATIC -> grow(-size);
       case GETFIELD -> {
         boolean isOfParameter = pop(1).get(0) && followsParameter;
-        push(size, isOfParameter || outerFields.contains(owner + "." + name));
+        push(size, isOfParameter || members.contains(owner + "." + name));
       }
       default -> {
         if (pop(1 + size).get(1) && name.startsWith("this$")) {
-          outerFields.add(owner + "." + name);
+          members.add(owner + "." + name);
         }
       }
     }

@@ -2,6 +2,7 @@ package io.holdfast.lock.spring.internal.method;
 
 import java.util.List;
 import java.util.Locale;
+import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -42,15 +43,21 @@ public record NamePattern(String text, String variable) {
 
   /**
    * Returns whether both seem to mean one lock, if one method calls the other. That is so for
-   * {@code #order.id}, {@code #orderId} and {@code #id}, and for {@code #ids}, but not for {@code
-   * #from} and {@code #to}.
+   * {@code #order.id}, {@code #orderId} and {@code #id}, but not for {@code #from} and {@code #to}.
    */
   public boolean resembles(NamePattern other) {
-    if (variable.equals(other.variable)) {
-      return text.equals(other.text);
-    }
-    return text.equals(other.text)
-        && (words().endsWith(other.words()) || other.words().endsWith(words()));
+    return resembles(other, NamePattern::words);
+  }
+
+  /** Does the same, but also for {@code #orderIds} and {@code #id}. */
+  public boolean resemblesPlural(NamePattern other) {
+    return resembles(other, key -> key.words().replaceFirst("(?<=..)(s|list|set)$", ""));
+  }
+
+  private boolean resembles(NamePattern other, Function<NamePattern, String> words) {
+    String own = words.apply(this);
+    String others = words.apply(other);
+    return text.equals(other.text) && (own.endsWith(others) || others.endsWith(own));
   }
 
   /** Returns whether the key is only the position of a parameter, such as {@code #p0}. */
@@ -59,9 +66,6 @@ public record NamePattern(String text, String variable) {
   }
 
   private String words() {
-    return variable
-        .replaceAll("\\.get|[^\\p{L}\\d]", "")
-        .toLowerCase(Locale.ROOT)
-        .replaceFirst("(?<=..)(s|list|set)$", "");
+    return variable.replaceAll("\\.get|[^\\p{L}\\d]", "").toLowerCase(Locale.ROOT);
   }
 }

@@ -342,4 +342,124 @@ class SelfCallTest extends LockFixture {
         .map(finding -> StringUtils.unqualify(finding.place()))
         .containsExactlyInAnyOrder("byIds", "inHelper", "byObjects");
   }
+
+  record Transfer(long from, long to, long payerId, long payeeId) {}
+
+  static class Payment {
+    private Long payer = 1L;
+    private Long payee = 2L;
+
+    Long getPayer() {
+      return payer;
+    }
+
+    Long getPayee() {
+      return payee;
+    }
+  }
+
+  static class Requests extends Accounts {
+    @DistributedLock(name = "account", key = "#{#transfer.to}")
+    public void credit(Transfer transfer) {}
+
+    @DistributedLock(name = "account", key = "#{#id}")
+    public void close(Long id) {}
+  }
+
+  static class HalfLockedRequests extends Requests {
+    @DistributedLock(name = "account", key = "#{#transfer.from}")
+    public void byRecord(Transfer transfer) {
+      book(transfer.to(), 1);
+    }
+
+    @DistributedLock(name = "account", key = "#{#payment.payer}")
+    public void byGetter(Payment payment) {
+      inHelper(payment);
+    }
+
+    private void inHelper(Payment payment) {
+      book(payment.getPayee(), 1);
+    }
+
+    @DistributedLock(name = "account", key = "#{#transfer.from}")
+    public void byKeyOfTheCallee(Transfer transfer) {
+      credit(transfer);
+    }
+
+    @DistributedLock(name = "account", key = "#{#transfer.from}")
+    @DistributedLock(name = "account", key = "#{#transfer.to}")
+    public void withThirdAccount(Transfer transfer) {
+      book(transfer.payeeId(), 1);
+    }
+
+    @DistributedLock(name = "account", key = "#{#from}")
+    public void byVariable(long from, long to) {
+      long target = to;
+      book(target, 1);
+    }
+
+    @DistributedLock(name = "account", key = "#{#sourceIds}")
+    public void fromMany(List<Long> sourceIds, long target) {
+      book(target, 1);
+    }
+
+    @DistributedLock(name = "account", key = "#{#from}")
+    public void toMany(long from, List<Long> targets) {
+      for (Long target : targets) {
+        book(target, 1);
+      }
+    }
+  }
+
+  static class DoubtfulRequests extends Requests {
+    @DistributedLock(name = "account", key = "#{#sourceIds}")
+    public void merge(List<Long> sourceIds, List<Long> targetIds) {
+      targetIds.forEach(this::close);
+    }
+
+    @DistributedLock(name = "account", key = "#{#transfer.payerId}")
+    public void byResemblingName(Transfer transfer) {
+      book(transfer.payeeId(), 1);
+    }
+  }
+
+  static class LockedRequests extends Requests {
+    @DistributedLock(name = "account", key = "#{#transfer.from}")
+    @DistributedLock(name = "account", key = "#{#transfer.to}")
+    public void transfer(Transfer transfer) {
+      book(transfer.from(), transfer.payerId());
+      book(transfer.to(), 1);
+      credit(transfer);
+    }
+
+    @DistributedLock(name = "account", key = "#{#accountIds}")
+    public void bookAll(List<Long> accountIds, long amount, List<String> notes) {
+      accountIds.forEach(id -> book(id, amount));
+    }
+  }
+
+  @Test
+  void halfLockedTransfer_withItsAccountsInObjects_isRefused() {
+    assertThat(findingsOf(HalfLockedRequests.class))
+        .filteredOn(Finding::isRefusable)
+        .map(finding -> StringUtils.unqualify(finding.place()))
+        .containsExactlyInAnyOrder(
+            "byRecord",
+            "inHelper",
+            "byKeyOfTheCallee",
+            "withThirdAccount",
+            "byVariable",
+            "fromMany",
+            "toMany");
+  }
+
+  @Test
+  void resemblingKey_besideAnUnlockedOne_isAWarning() {
+    assertThat(findingsOf(DoubtfulRequests.class)).hasSize(2).noneMatch(Finding::isRefusable);
+  }
+
+  @Test
+  void callerThatHoldsAllKeysOfAnObject_isNotReported() {
+    assertThat(findingsOf(LockedRequests.class)).isEmpty();
+  }
 }
