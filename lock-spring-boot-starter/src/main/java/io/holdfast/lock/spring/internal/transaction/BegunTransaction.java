@@ -2,9 +2,11 @@ package io.holdfast.lock.spring.internal.transaction;
 
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
+import org.springframework.core.PriorityOrdered;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.TransactionExecution;
 import org.springframework.transaction.support.ResourceTransactionManager;
+import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /**
@@ -13,6 +15,13 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
  * only by that thread. Cannot be loaded without spring-tx.
  */
 final class BegunTransaction {
+
+  private enum State {
+    OPEN,
+    /** The manager may still flush, and so call the listeners of entities, whose writes commit. */
+    COMMITTING,
+    ENDED
+  }
 
   /** Has no value without a transaction, so that a pooled thread does not keep the application. */
   private static final ThreadLocal<@Nullable BegunTransaction> INNERMOST = new ThreadLocal<>();
@@ -25,10 +34,12 @@ final class BegunTransaction {
 
   private final @Nullable Object key;
 
-  private boolean hasEnded;
+  private final PlatformTransactionManager manager;
+  private State state = State.OPEN;
 
   private BegunTransaction(TransactionExecution execution, PlatformTransactionManager manager) {
     this.execution = execution;
+    this.manager = manager;
     this.outer = innermost();
     this.key =
         manager instanceof ResourceTransactionManager local ? local.getResourceFactory() : null;
@@ -39,11 +50,22 @@ final class BegunTransaction {
     INNERMOST.set(new BegunTransaction(execution, manager));
   }
 
-  /** Notes that a commit or a rollback begins, after which the application's callbacks run. */
-  static void onEnd(TransactionExecution execution) {
+  /** Notes that a commit begins. */
+  static void onCommit(TransactionExecution execution) {
     BegunTransaction found = find(each -> each.execution.equals(execution));
     if (found != null) {
-      found.hasEnded = true;
+      found.state = State.COMMITTING;
+      if (TransactionSynchronizationManager.isSynchronizationActive()) {
+        TransactionSynchronizationManager.registerSynchronization(found.new End());
+      }
+    }
+  }
+
+  /** Notes that a rollback begins, after which the application's callbacks run. */
+  static void onRollback(TransactionExecution execution) {
+    BegunTransaction found = find(each -> each.execution.equals(execution));
+    if (found != null) {
+      found.state = State.ENDED;
     }
   }
 
@@ -60,14 +82,22 @@ final class BegunTransaction {
   static boolean isAfterTheEnd() {
     BegunTransaction last = innermost();
     // The second condition holds in afterCompletion, also if the manager is not guarded.
-    return (last != null && last.hasEnded)
+    return (last != null && last.state == State.ENDED)
         || (TransactionSynchronizationManager.isActualTransactionActive()
             && !TransactionSynchronizationManager.isSynchronizationActive());
   }
 
   /** Returns the innermost matching transaction that has neither ended nor been suspended. */
   static @Nullable BegunTransaction findOpen(Predicate<BegunTransaction> condition) {
-    return find(each -> !each.hasEnded && !each.isSuspended() && condition.test(each));
+    return find(each -> each.state == State.OPEN && !each.isSuspended() && condition.test(each));
+  }
+
+  /** Returns whether a method with that manager would join this transaction. */
+  boolean isJoinedBy(PlatformTransactionManager other) {
+    return manager.equals(other)
+        || (key != null
+            && other instanceof ResourceTransactionManager local
+            && key.equals(local.getResourceFactory()));
   }
 
   /** Returns false if the manager does not show its resource, so that a suspension is not seen. */
@@ -91,5 +121,24 @@ final class BegunTransaction {
       each = each.outer;
     }
     return each;
+  }
+
+  /** Runs before the callbacks of the application, whatever their order is. */
+  private final class End implements TransactionSynchronization, PriorityOrdered {
+
+    @Override
+    public int getOrder() {
+      return HIGHEST_PRECEDENCE;
+    }
+
+    @Override
+    public void afterCommit() {
+      state = State.ENDED;
+    }
+
+    @Override
+    public void afterCompletion(int status) {
+      state = State.ENDED;
+    }
   }
 }

@@ -45,10 +45,13 @@ public final class EndedTransactionCheck {
     }
   }
 
-  /** A method with the manager of another database begins a transaction of its own. */
+  /** A method with the manager of another database begins a transaction, or joins an open one. */
   private static boolean wouldJoin(@Nullable Object manager) {
     if (!(manager instanceof PlatformTransactionManager own)) {
       return manager == null;
+    }
+    if (BegunTransaction.findOpen(each -> each.hasResource() && each.isJoinedBy(own)) != null) {
+      return false;
     }
     try {
       // With NEVER, the manager only looks for a transaction, and opens no connection.

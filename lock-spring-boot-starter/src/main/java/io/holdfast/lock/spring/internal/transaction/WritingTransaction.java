@@ -29,7 +29,7 @@ public record WritingTransaction(@Nullable String owner, boolean isCertain) {
 
   /** Finds one behind the transaction of another manager, such as Kafka's, which leaves it open. */
   private static @Nullable WritingTransaction hidden(boolean isWriterJoining) {
-    if (BegunTransaction.isAfterTheEnd()) {
+    if (!isWriterJoining && BegunTransaction.isAfterTheEnd()) {
       return null;
     }
     BegunTransaction open =

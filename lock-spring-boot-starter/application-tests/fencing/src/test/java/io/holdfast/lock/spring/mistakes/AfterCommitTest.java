@@ -5,9 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 import io.holdfast.lock.spring.mistakes.BankApplication.Access;
+import jakarta.persistence.EntityManager;
+import jakarta.persistence.EntityManagerFactory;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.hibernate.Session;
+import org.hibernate.SessionEventListener;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -18,7 +22,10 @@ import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.jdbc.support.JdbcTransactionManager;
+import org.springframework.orm.jpa.SharedEntityManagerCreator;
 import org.springframework.transaction.event.TransactionalApplicationListener;
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
 
 /** Locked methods that a listener or a callback calls after the commit. */
@@ -139,5 +146,51 @@ class AfterCommitTest {
 
       assertThat(lenient.balance()).isOne();
     }
+  }
+
+  /** Hibernate calls such listeners, like those of entities, while it flushes for the commit. */
+  @Test
+  void writer_duringTheFlushOfTheCommit_deposits() {
+    EntityManager entities =
+        SharedEntityManagerCreator.createSharedEntityManager(
+            app.context.getBean(EntityManagerFactory.class));
+    SessionEventListener onFlush =
+        new SessionEventListener() {
+          @Override
+          public void flushStart() {
+            bank.permitted(() -> app.jdbc.update("UPDATE account SET balance = 7 WHERE id = 2"));
+          }
+        };
+
+    bank.inTransaction(
+        () -> {
+          app.deposit();
+          entities.unwrap(Session.class).addEventListeners(onFlush);
+        });
+
+    assertThat(List.of(app.balance(1), app.balance(2))).containsExactly(1, 7);
+  }
+
+  @Test
+  void writer_inTheFirstOfAllCallbacks_isRefused() {
+    TransactionSynchronization first =
+        new TransactionSynchronization() {
+          @Override
+          public int getOrder() {
+            return HIGHEST_PRECEDENCE;
+          }
+
+          @Override
+          public void afterCommit() {
+            lockedDeposit();
+          }
+        };
+
+    assertThatIllegalStateException()
+        .isThrownBy(
+            () ->
+                bank.inTransaction(
+                    () -> TransactionSynchronizationManager.registerSynchronization(first)))
+        .withMessageContaining("write-after-commit");
   }
 }
