@@ -1,5 +1,11 @@
 package io.holdfast.lock.spring.internal.transaction;
 
+import io.holdfast.lock.LeaseLostException;
+import io.holdfast.lock.spring.internal.call.SharedLease;
+import io.holdfast.lock.spring.internal.method.DeclaredTransaction;
+import io.holdfast.lock.spring.internal.method.LockOperation;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.springframework.core.PriorityOrdered;
@@ -37,6 +43,12 @@ final class BegunTransaction {
   private final PlatformTransactionManager manager;
   private State state = State.OPEN;
 
+  /** Whether Spring has suspended its callbacks, as it does for another manager's transaction. */
+  private boolean isHidden;
+
+  /** The leases of the calls that ran while it was hidden; null if there were none. */
+  private @Nullable KeptLeases kept;
+
   private BegunTransaction(TransactionExecution execution, PlatformTransactionManager manager) {
     this.execution = execution;
     this.manager = manager;
@@ -47,7 +59,11 @@ final class BegunTransaction {
   }
 
   static void onBegin(TransactionExecution execution, PlatformTransactionManager manager) {
-    INNERMOST.set(new BegunTransaction(execution, manager));
+    BegunTransaction begun = new BegunTransaction(execution, manager);
+    INNERMOST.set(begun);
+    if (TransactionSynchronizationManager.isSynchronizationActive()) {
+      TransactionSynchronizationManager.registerSynchronization(begun.new Callbacks());
+    }
   }
 
   /** Notes that a commit begins. */
@@ -55,9 +71,6 @@ final class BegunTransaction {
     BegunTransaction found = find(each -> each.execution.equals(execution));
     if (found != null) {
       found.state = State.COMMITTING;
-      if (TransactionSynchronizationManager.isSynchronizationActive()) {
-        TransactionSynchronizationManager.registerSynchronization(found.new End());
-      }
     }
   }
 
@@ -92,6 +105,51 @@ final class BegunTransaction {
     return find(each -> each.state == State.OPEN && !each.isSuspended() && condition.test(each));
   }
 
+  /**
+   * Returns the hidden transaction that commits the writes of a method; null if there is none. It
+   * accepts no callback, so it keeps the method's lease itself.
+   */
+  static @Nullable BegunTransaction hiddenFor(LockOperation operation) {
+    DeclaredTransaction declared = operation.transaction();
+    return findOpen(
+        each ->
+            each.isHidden
+                && each.hasResource()
+                && operation.isExclusive()
+                && !each.execution.isReadOnly()
+                && !TestTransactions.is(each.execution)
+                && (!TransactionRecord.isActive()
+                    || (declared.joinsToWrite()
+                        && declared.manager().get() instanceof PlatformTransactionManager own
+                        && each.isJoinedBy(own))));
+  }
+
+  /** Holds the lease until this transaction has completed. */
+  void keep(SharedLease lease) {
+    if (kept == null) {
+      kept = new KeptLeases();
+    }
+    lease.join();
+    kept.add(lease);
+  }
+
+  /** Inserts the leases that this thread's transactions keep, outermost first. */
+  static void addKeptLeases(List<KeptLeases> all) {
+    for (BegunTransaction each = INNERMOST.get(); each != null; each = each.outer) {
+      if (each.kept != null) {
+        all.add(0, each.kept);
+      }
+    }
+  }
+
+  private List<SharedLease> keptLeases() {
+    List<SharedLease> leases = new ArrayList<>();
+    if (kept != null) {
+      kept.copyTo(leases);
+    }
+    return leases;
+  }
+
   /** Returns whether a method with that manager would join this transaction. */
   boolean isJoinedBy(PlatformTransactionManager other) {
     return manager.equals(other)
@@ -124,11 +182,31 @@ final class BegunTransaction {
   }
 
   /** Runs before the callbacks of the application, whatever their order is. */
-  private final class End implements TransactionSynchronization, PriorityOrdered {
+  private final class Callbacks implements TransactionSynchronization, PriorityOrdered {
 
     @Override
     public int getOrder() {
       return HIGHEST_PRECEDENCE;
+    }
+
+    @Override
+    public void suspend() {
+      isHidden = true;
+    }
+
+    @Override
+    public void resume() {
+      isHidden = false;
+    }
+
+    @Override
+    public void beforeCommit(boolean readOnly) {
+      for (SharedLease lease : keptLeases()) {
+        LeaseLostException loss = lease.loss();
+        if (loss != null && lease.request().operation().rollsBackOnLoss()) {
+          throw loss;
+        }
+      }
     }
 
     @Override
@@ -139,6 +217,14 @@ final class BegunTransaction {
     @Override
     public void afterCompletion(int status) {
       state = State.ENDED;
+      List<SharedLease> leases = keptLeases();
+      kept = null;
+      for (SharedLease lease : leases) {
+        if (status == STATUS_ROLLED_BACK) {
+          lease.markRolledBack();
+        }
+        lease.leave();
+      }
     }
   }
 }

@@ -38,17 +38,16 @@ public final class KeptLeases implements TransactionRecord.Part {
 
   /** Returns the leases of each transaction of this thread that has any, outermost first. */
   static List<KeptLeases> ofThread() {
-    TransactionRecord each = TransactionRecord.innermost();
-    if (each == null) {
-      return List.of();
-    }
-    List<KeptLeases> all = new ArrayList<>(1);
-    for (; each != null; each = each.outer()) {
+    List<KeptLeases> all = new ArrayList<>(0);
+    for (TransactionRecord each = TransactionRecord.innermost();
+        each != null;
+        each = each.outer()) {
       KeptLeases kept = each.find(KeptLeases.class);
       if (kept != null && !kept.isEmpty()) {
         all.add(0, kept);
       }
     }
+    BegunTransaction.addKeptLeases(all);
     return all;
   }
 

@@ -25,11 +25,12 @@ final class ThreadTransactions implements ManagedTransactions {
     return isActive() || BegunTransaction.findOpen(BegunTransaction::hasResource) != null;
   }
 
-  /** A transaction that Spring hides accepts no callback, so it cannot keep a lease. */
   @Override
   public Scope admit(LockRequest request, @Nullable CallLease outer, Mistakes mistakes) {
     Scope scope = ManagedTransactions.super.admit(request, outer, mistakes);
-    return isActive() ? scope : Scope.CALL;
+    return isActive() || BegunTransaction.hiddenFor(request.operation()) != null
+        ? scope
+        : Scope.CALL;
   }
 
   @Override
@@ -50,7 +51,12 @@ final class ThreadTransactions implements ManagedTransactions {
 
   @Override
   public void keep(SharedLease lease) {
-    KeptLeases.keep(lease);
+    BegunTransaction hidden = BegunTransaction.hiddenFor(lease.request().operation());
+    if (hidden != null) {
+      hidden.keep(lease);
+    } else if (isActive()) {
+      KeptLeases.keep(lease);
+    }
   }
 
   @Override

@@ -2,8 +2,10 @@ package io.holdfast.lock.spring.mistakes;
 
 import static io.holdfast.lock.spring.mistakes.BankApplication.under;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
+import io.holdfast.lock.LeaseLostException;
 import io.holdfast.lock.spring.mistakes.BankApplication.Access;
 import java.io.Serial;
 import org.junit.jupiter.api.AfterAll;
@@ -124,5 +126,48 @@ class HiddenTransactionTest {
   @Test
   void lockInCode_underSupports_doesNotReadFromTheCacheOfMyBatis() {
     assertSeesARival(this::depositUnderALockInCode);
+  }
+
+  private boolean isLocked() {
+    return !app.locks.admin().localLeases().isEmpty();
+  }
+
+  @Test
+  void permittedCall_behindABroker_keepsItsLockUntilTheDatabaseCommits() {
+    bank.inTransaction(
+        () -> {
+          inBroker(() -> bank.permitted(app::deposit)).run();
+          assertThat(isLocked()).isTrue();
+          inBroker(() -> bank.permitted(app::deposit)).run();
+          bank.permitted(app::deposit);
+        });
+
+    assertThat(app.balance()).isEqualTo(3);
+    assertThat(isLocked()).isFalse();
+  }
+
+  @Test
+  void permittedCall_inAMethodThatJoinsBehindABroker_keepsItsLockToo() {
+    bank.inTransaction(
+        () -> {
+          inBroker(() -> bank.inTransaction(() -> bank.permitted(app::deposit))).run();
+          assertThat(isLocked()).isTrue();
+        });
+
+    assertThat(isLocked()).isFalse();
+  }
+
+  @Test
+  void lossOfALockThatIsKeptBehindABroker_rollsBack() {
+    assertThatExceptionOfType(LeaseLostException.class)
+        .isThrownBy(
+            () ->
+                bank.inTransaction(
+                    () -> {
+                      inBroker(() -> bank.permitted(app::deposit)).run();
+                      app.loseLock();
+                    }));
+
+    assertThat(app.balance()).isZero();
   }
 }
