@@ -114,8 +114,14 @@ class LookupHintsTest {
 
   @Test
   void properties_haveHints() {
-    assertThat(namesPassedTo("getPropertyValue").map(name -> "get" + StringUtils.capitalize(name)))
-        .contains("getCacheRegionNames")
-        .allMatch(hintedMembers()::contains);
+    Stream<String> ofConstants =
+        find("getPropertyValue\\(([A-Z_]+)\\)", code)
+            .flatMap(constant -> find("String " + constant + " = \"(\\w+)\"", code));
+    Set<String> hinted = hintedMembers();
+
+    assertThat(Stream.concat(namesPassedTo("getPropertyValue"), ofConstants))
+        .contains("cacheRegionNames", "entityManagerInitializer")
+        .allMatch(
+            name -> hinted.contains("get" + StringUtils.capitalize(name)) || hinted.contains(name));
   }
 }
