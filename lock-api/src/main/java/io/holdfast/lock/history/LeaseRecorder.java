@@ -102,6 +102,26 @@ public final class LeaseRecorder {
     }
 
     @Override
+    public boolean tryReserve(String owner, Duration time) {
+      return lock.tryReserve(owner, time);
+    }
+
+    @Override
+    public CompletionStage<Boolean> tryReserveAsync(String owner, Duration time) {
+      return lock.tryReserveAsync(owner, time);
+    }
+
+    @Override
+    public Optional<Lease> tryResume(String owner) {
+      return lock.tryResume(owner).map(LeaseRecorder.this::resumed);
+    }
+
+    @Override
+    public CompletionStage<Optional<Lease>> tryResumeAsync(String owner) {
+      return lock.tryResumeAsync(owner).thenApply(lease -> lease.map(LeaseRecorder.this::resumed));
+    }
+
+    @Override
     public Lock asLock() {
       return lock.asLock();
     }
@@ -110,6 +130,13 @@ public final class LeaseRecorder {
     public ReentrantDistributedLock asReentrantLock() {
       return lock.asReentrantLock();
     }
+  }
+
+  /** Records no wait, because a reservation has had the lock before all present waiters. */
+  private Lease resumed(Lease lease) {
+    RecordedLease recorded = new RecordedLease(lease);
+    recorded.recordIfHeld();
+    return recorded;
   }
 
   /** A pending acquisition. */
@@ -245,6 +272,18 @@ public final class LeaseRecorder {
     public CompletionStage<ReleaseResult> releaseAfter(Duration delay) {
       recordIfHeld();
       return lease.releaseAfter(delay);
+    }
+
+    @Override
+    public void reserve(String owner, Duration time) {
+      recordIfHeld();
+      lease.reserve(owner, time);
+    }
+
+    @Override
+    public CompletionStage<Void> reserveAsync(String owner, Duration time) {
+      recordIfHeld();
+      return lease.reserveAsync(owner, time);
     }
   }
 }

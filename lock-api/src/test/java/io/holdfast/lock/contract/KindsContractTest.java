@@ -28,6 +28,22 @@ public abstract class KindsContractTest extends SharedKindsContractTest {
   }
 
   @Nested
+  class ReservedMutex extends ReservationContract {
+    @Override
+    protected Deployment deployment() {
+      return KindsContractTest.this;
+    }
+  }
+
+  @Nested
+  class ReservedMultiLock extends MultiReservationContract {
+    @Override
+    protected Deployment deployment() {
+      return KindsContractTest.this;
+    }
+  }
+
+  @Nested
   class Observation extends ObservationContract {
     @Override
     protected Deployment deployment() {

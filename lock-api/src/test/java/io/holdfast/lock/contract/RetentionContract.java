@@ -8,6 +8,7 @@ import io.holdfast.lock.LockClient;
 import io.holdfast.lock.LockOptions;
 import io.holdfast.lock.ReleaseResult;
 import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Mutexes that a client retains between two leases, for a backend that allows it. */
@@ -55,6 +56,42 @@ public abstract class RetentionContract extends ContractKit {
       again.ensureHeld();
     }
     assertLockIsFree();
+  }
+
+  @Test
+  void tryReserve_ofALockThatAnyClientRetains_succeeds() throws Exception {
+    DistributedLock retaining = retainedLockOfAnotherClient();
+
+    for (DistributedLock lock : List.of(retaining, lockOfAnotherClient())) {
+      retaining.acquire().release();
+
+      assertThat(lock.tryReserve("ann", Duration.ofHours(1))).isTrue();
+
+      assertThat(retaining.tryAcquire()).isEmpty();
+      lock.tryResume("ann").orElseThrow().close();
+    }
+  }
+
+  @Test
+  void tryReserve_whileTheRetainedLockIsHeld_returnsFalse() throws Exception {
+    try (Lease lease = retainedLockOfAnotherClient().acquire()) {
+      assertThat(lockOfAnotherClient().tryReserve("ann", Duration.ofHours(1))).isFalse();
+      lease.ensureHeld();
+    }
+  }
+
+  @Test
+  void reserve_ofALeaseOfARetainedLock_endsTheRetention() throws Exception {
+    DistributedLock lock = retainedLockOfAnotherClient();
+    lock.acquire().release();
+    Lease last = lock.acquire();
+
+    last.reserve("ann", Duration.ofHours(1));
+
+    assertThat(lock.tryAcquire()).isEmpty();
+    try (Lease resumed = lockOfAnotherClient().tryResume("ann").orElseThrow()) {
+      assertThat(resumed.fencingToken()).isGreaterThan(last.fencingToken());
+    }
   }
 
   @Test

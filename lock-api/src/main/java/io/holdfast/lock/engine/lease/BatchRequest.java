@@ -2,7 +2,6 @@ package io.holdfast.lock.engine.lease;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.holdfast.lock.BackendException;
-import io.holdfast.lock.LockOptions;
 import io.holdfast.lock.engine.runtime.Cleanup;
 import io.holdfast.lock.engine.runtime.Stages;
 import io.holdfast.lock.spi.AcquireReply;
@@ -118,15 +117,8 @@ final class BatchRequest extends GroupRequest {
   }
 
   private boolean isExpired(BatchReply reply) {
-    if (reply.grants().isEmpty()) {
-      return false;
-    }
-    LockOptions options = call.options();
-    long validNanos =
-        options.leaseTime().toNanos() - engine.backend.drift(options.leaseTime()).toNanos();
-    Duration maxHold = options.maxHold();
-    long ageNanos = engine.now() - reply.grants().get(0).validFromNanos();
-    return ageNanos >= validNanos || (maxHold != null && ageNanos >= maxHold.toNanos());
+    return !reply.grants().isEmpty()
+        && ManagedLease.isExpiredAtStart(engine, call.options(), reply.grants().get(0));
   }
 
   private void retryOrEnd(Outcome.Unavailable failure) {

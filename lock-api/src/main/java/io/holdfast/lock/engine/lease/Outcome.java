@@ -28,6 +28,14 @@ public sealed interface Outcome {
     }
   }
 
+  /** The lock was reserved, so there is no lease. */
+  record Reserved() implements Outcome {
+    @Override
+    public void reportTo(LockEvents.Acquiring events) {
+      events.ended(AcquireEnd.GRANTED, null);
+    }
+  }
+
   /**
    * Another holder kept the lock until the wait time ended.
    *
@@ -70,7 +78,7 @@ public sealed interface Outcome {
 
   /** The backend could not be reached or rejected the request. */
   record Unavailable(Throwable cause) implements Outcome {
-    static Unavailable withoutReply(Duration waited) {
+    public static Unavailable withoutReply(Duration waited) {
       return new Unavailable(
           BackendException.transientFailure("no reply within " + Durations.rounded(waited), null));
     }
@@ -80,7 +88,7 @@ public sealed interface Outcome {
       return new Unavailable(new CallRejectedException("this application is shutting down"));
     }
 
-    static Unavailable expiredGrant() {
+    public static Unavailable expiredGrant() {
       return new Unavailable(
           BackendException.transientFailure(
               "the grant arrived after its lease time had passed", null));

@@ -23,7 +23,7 @@
  * <p>Two classes change the remaining time of a lock: {@code LeaseTimeChange} while its lease is in
  * use, and {@code DelayedRelease} after the lease has ended. {@code ExpiringHold} builds {@code
  * tryHoldFor} on {@code DelayedRelease}. {@code TimedLease} builds the locks of ShedLock and Spring
- * Integration on {@code LeaseTimeChange}.
+ * Integration on {@code LeaseTimeChange}. {@code LeaseConversion} turns a lease into a reservation.
  */
 @NullMarked
 package io.holdfast.lock.engine.lease;

@@ -7,6 +7,7 @@ import io.holdfast.lock.LeaseLostException;
 import io.holdfast.lock.LeaseState;
 import io.holdfast.lock.ReleaseResult;
 import io.holdfast.lock.engine.lease.GrantedLease;
+import io.holdfast.lock.engine.lease.LeaseConversion;
 import io.holdfast.lock.engine.lease.LeaseHandle;
 import io.holdfast.lock.engine.lease.LeaseSummary;
 import io.holdfast.lock.engine.lease.LeaseTimeChange;
@@ -224,6 +225,16 @@ final class MultiLease implements GrantedLease {
   @Override
   public CompletionStage<ReleaseResult> releaseAfter(Duration delay) {
     return engine.callbacks.stageOf(releaseAll(part -> part.beginReleaseAfter(delay)));
+  }
+
+  @Override
+  public void reserve(String owner, Duration time) {
+    new LeaseConversion(this, parts, owner, time).await();
+  }
+
+  @Override
+  public CompletionStage<Void> reserveAsync(String owner, Duration time) {
+    return new LeaseConversion(this, parts, owner, time).toStage();
   }
 
   @Override

@@ -157,6 +157,7 @@ final class TextView {
     return switch (holder.state()) {
       case RETAINED -> "retained until another client wants it";
       case KEPT -> "kept without a lease, as by minHold or lockAtLeastFor";
+      case RESERVED -> "reserved until its owner resumes it";
       case UNRESPONSIVE -> "does not answer";
       case DISCONNECTED -> "not connected: killed, or ended within its minimum hold time";
       case FOREIGN -> "set by another program";

@@ -11,6 +11,7 @@ import io.holdfast.lock.LockWaiter;
 import io.holdfast.lock.redis.internal.admin.StoredLock.Grant;
 import io.holdfast.lock.spi.LocalLock;
 import io.holdfast.lock.spi.LockId;
+import io.holdfast.lock.spi.ReservationId;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -33,6 +34,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <pre>
  * the value is not Holdfast's                                     FOREIGN
+ * the value is that of a reservation                              RESERVED
  * no client of that name has answered   some client is silent     UNRESPONSIVE
  *                                       the grant is new          UNKNOWN
  *                                       otherwise                 DISCONNECTED
@@ -205,7 +207,8 @@ final class LockListing {
       long named =
           locks.values().stream()
               .flatMap(sources -> sources.grants().stream())
-              .filter(grant -> !grant.isForeign() && !answers.containsKey(grant.owner()))
+              .filter(grant -> !grant.isForeign() && !ReservationId.isName(grant.owner()))
+              .filter(grant -> !answers.containsKey(grant.owner()))
               .map(Grant::owner)
               .distinct()
               .count();
@@ -262,6 +265,9 @@ final class LockListing {
     private State state(Grant grant, boolean isNew, boolean isStable) {
       if (grant.isForeign()) {
         return State.FOREIGN;
+      }
+      if (ReservationId.isName(grant.owner())) {
+        return State.RESERVED;
       }
       if (!wereClientsAsked) {
         return State.UNKNOWN;

@@ -84,6 +84,15 @@ public final class ClockStepDetector {
     return step;
   }
 
+  /**
+   * Returns the latest time in microseconds that the server's clock shows now, unless it was
+   * stepped or has drifted since the last sample. Returns zero if there is no sample.
+   */
+  public long latestServerMicros(long now) {
+    Sample sample = last.get();
+    return sample == null ? 0 : sample.serverMicros() + (now - sample.sentAt()) / 1_000;
+  }
+
   private void logCause(Sample before, Sample sample, long step) {
     long passedNanos = sample.receivedAt - before.receivedAt;
     long ownStep = (sample.wallMillis - before.wallMillis) * 1_000_000 - passedNanos;

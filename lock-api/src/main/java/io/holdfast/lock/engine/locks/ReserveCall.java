@@ -1,0 +1,138 @@
+package io.holdfast.lock.engine.locks;
+
+import io.holdfast.lock.LockOptions;
+import io.holdfast.lock.engine.lease.Acquisition;
+import io.holdfast.lock.engine.lease.LeaseHandle;
+import io.holdfast.lock.engine.lease.NamedLocks;
+import io.holdfast.lock.engine.lease.Outcome;
+import io.holdfast.lock.engine.lease.OwnerThread;
+import io.holdfast.lock.engine.lease.ReservationRequests;
+import io.holdfast.lock.engine.runtime.Stages;
+import io.holdfast.lock.spi.LeaseKey;
+import io.holdfast.lock.spi.LockKind;
+import io.holdfast.lock.spi.ReservationBackend.ReserveReply;
+import java.time.Duration;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The steps of {@link io.holdfast.lock.DistributedLock#tryReserve}.
+ *
+ * <p>A call that fails releases only what it has created and no other call has extended. With
+ * several batches, it extends nothing before it has all mutexes. Otherwise two calls of one owner
+ * could both fail, and leave a mutex reserved:
+ *
+ * <pre>
+ * call 1   creates a               finds b taken   cannot release a
+ * call 2               extends a   finds b taken   has not created a
+ * </pre>
+ */
+final class ReserveCall extends ReservationCall {
+
+  /** The most batches that are sent one by one, so that of two overlapping calls one succeeds. */
+  private static final int MAX_ONE_BY_ONE = 8;
+
+  private static final CompletionStage<Void> DONE = CompletableFuture.completedStage(null);
+
+  private final Duration time;
+  private final Queue<Batch> notExtended = new ConcurrentLinkedQueue<>();
+
+  ReserveCall(
+      NamedLocks locks,
+      List<String> names,
+      LockOptions options,
+      ReservationRequests requests,
+      Duration time,
+      @Nullable Thread caller) {
+    super(locks, names, options, requests, caller);
+    this.time = time;
+  }
+
+  @Override
+  CompletionStage<?> sendRequests() {
+    if (batches.size() == 1) {
+      return reserve(batches.get(0), /* extendsOthers= */ true, 0);
+    }
+    int oneByOne = batches.size() <= MAX_ONE_BY_ONE ? batches.size() : 1;
+    CompletionStage<Void> first = DONE;
+    for (Batch batch : batches.subList(0, oneByOne)) {
+      first = first.thenCompose(done -> reserve(batch, /* extendsOthers= */ false, 0));
+    }
+    List<Batch> others = batches.subList(oneByOne, batches.size());
+    return first
+        .thenCompose(done -> reserveAll(others, /* extendsOthers= */ false))
+        .thenCompose(done -> reserveAll(List.copyOf(notExtended), /* extendsOthers= */ true));
+  }
+
+  private CompletionStage<Void> reserveAll(List<Batch> some, boolean extendsOthers) {
+    return Stages.allOf(some.stream().map(batch -> reserve(batch, extendsOthers, 0)));
+  }
+
+  /**
+   * Reserves one batch, or stops the call.
+   *
+   * @param decided the number of mutexes that were free a moment ago. If one of them is undecided
+   *     now, another call has acquired it since
+   */
+  private CompletionStage<Void> reserve(Batch batch, boolean extendsOthers, int decided) {
+    return send(batch, () -> requests.backend.reserve(batch.keys, requests.id, time, extendsOthers))
+        .thenCompose(
+            reply -> {
+              if (reply instanceof ReserveReply.Reserved) {
+                batch.isChanged = true;
+              } else if (reply instanceof ReserveReply.NotExtended) {
+                batch.isChanged = true;
+                notExtended.add(batch);
+              } else if (reply instanceof ReserveReply.Undecided mutex
+                  && mutex.position() >= decided
+                  && !isStopped()) {
+                return acquireAndRelease(batch.keys.get(mutex.position()).lockName())
+                    .thenCompose(done -> reserve(batch, extendsOthers, mutex.position() + 1));
+              } else if (reply != null) {
+                stop(Outcome.TimedOut.withoutReply());
+              }
+              return DONE;
+            });
+  }
+
+  /**
+   * Frees a mutex that is only retained or has only dead waiters, and otherwise stops the call. A
+   * fixed lease neither uses nor starts a retention.
+   */
+  private CompletionStage<Void> acquireAndRelease(String name) {
+    LockOptions fixed = options.toBuilder().renewed(false).build();
+    LeaseKey key = Acquisition.newKey(engine, name, LockKind.MUTEX, fixed, Duration.ZERO);
+    return locks
+        .acquire(key, fixed, null, OwnerThread.idOf(caller), null)
+        .outcome()
+        .thenCompose(
+            how -> {
+              if (how instanceof Outcome.Granted granted) {
+                return ((LeaseHandle) granted.lease()).beginRelease().thenRun(() -> {});
+              }
+              stop(how);
+              return DONE;
+            });
+  }
+
+  @Override
+  Outcome succeed() {
+    return new Outcome.Reserved();
+  }
+
+  @Override
+  CompletionStage<?> undo() {
+    List<LeaseKey> created =
+        batches.stream()
+            .filter(batch -> batch.isChanged)
+            .flatMap(batch -> batch.keys.stream())
+            .map(requests.id::keyOf)
+            .toList();
+    engine.cleanup.release(created, hasLostReply);
+    return DONE;
+  }
+}

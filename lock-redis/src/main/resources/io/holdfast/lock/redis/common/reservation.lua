@@ -1,0 +1,21 @@
+-- What a reserved mutex stores. The values have the form of mutex.lua, so all other scripts see an ordinary holder.
+--
+--   <token>@<id>               reserved. The id is "reservation:" and a digest of the owner and of all names of the
+--                              lock. The token is that of the call that has made the reservation
+--   <token>.1@<id>             extended by another call, so that the first call's release no longer finds its value
+--   <token>.<expiry>@<client>  resumed. The expiry is that of the reservation, in ms of the server's clock. It is stored
+--                              for put-back.lua, because the client does not know it if the reply was lost
+
+-- The result of a request that has arrived after its deadline, and has changed nothing.
+local TOO_LATE = 4
+
+-- Returns the token and the id in the value of a reservation, or nil for any other reply to GET.
+local function reservationOf(holder)
+  return string.match(type(holder) == 'string' and holder or '', '^([^.@]+)%.?1?@(reservation:%x+)$')
+end
+
+-- Returns the expiry in the value of a mutex that was resumed with this token, or nil for any other reply to GET.
+local function resumedExpiry(holder, token)
+  local stored, expiry = string.match(type(holder) == 'string' and holder or '', '^([^.@]+)%.(%d+)@')
+  return stored == token and not reservationOf(holder) and tonumber(expiry) or nil
+end
