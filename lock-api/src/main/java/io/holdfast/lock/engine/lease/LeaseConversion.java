@@ -1,5 +1,6 @@
 package io.holdfast.lock.engine.lease;
 
+import io.holdfast.lock.BackendException;
 import io.holdfast.lock.Lease;
 import io.holdfast.lock.LockUnavailableException;
 import io.holdfast.lock.LossReason;
@@ -33,6 +34,7 @@ public final class LeaseConversion {
   private final List<LeaseHandle> parts;
   private final ReservationRequests requests;
   private final Duration time;
+  private final long retryUntil;
 
   /** The first failure of a request. */
   private final AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
@@ -51,8 +53,9 @@ public final class LeaseConversion {
     this.engine = first.engine();
     this.lease = lease;
     this.parts = parts;
-    this.requests = new ReservationRequests(engine, first.kind(), names, owner);
+    this.requests = new ReservationRequests(first.lock.all, first.kind(), names, owner);
     this.time = ReservationRequests.requireTime(time);
+    this.retryUntil = engine.now() + first.options().retryTime().toNanos();
   }
 
   /** Waits for the replies. Keeps the interrupt status. */
@@ -101,19 +104,34 @@ public final class LeaseConversion {
    * @param from the position of its first mutex
    */
   private CompletionStage<@Nullable Void> convert(List<LeaseKey> batch, int from) {
+    AtomicReference<@Nullable Throwable> lostReply = new AtomicReference<>();
     return requests
-        .sendUntilAnswered(batch, () -> requests.backend.convert(batch, requests.id, time))
+        .sendUntilAnswered(
+            batch,
+            () -> requests.backend.convert(batch, requests.id, time),
+            thrown -> {
+              if (!(thrown instanceof BackendException known && known.isWithoutEffect())) {
+                lostReply.set(thrown);
+              }
+              return mayWaitAfter(thrown);
+            })
         .handle(
             (replies, thrown) -> {
-              if (thrown == null) {
+              if (thrown != null) {
+                failure.compareAndSet(null, Stages.unwrap(thrown));
+              } else if (lostReply.get() == null) {
                 for (int i = 0; i < replies.size(); i++) {
                   onReply(parts.get(from + i).managedLease(), replies.get(i));
                 }
-              } else {
-                failure.compareAndSet(null, Stages.unwrap(thrown));
+              } else if (!replies.stream().allMatch(ReleaseReply.RELEASED::equals)) {
+                failure.compareAndSet(null, lostReply.get()); // It may have been resumed since.
               }
               return null;
             });
+  }
+
+  private boolean mayWaitAfter(Throwable thrown) {
+    return new Outcome.Unavailable(thrown).isTransient() && engine.now() - retryUntil < 0;
   }
 
   private void onReply(ManagedLease part, ReleaseReply reply) {

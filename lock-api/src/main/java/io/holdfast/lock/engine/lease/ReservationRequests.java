@@ -1,5 +1,6 @@
 package io.holdfast.lock.engine.lease;
 
+import io.holdfast.lock.BackendException;
 import io.holdfast.lock.engine.runtime.Cleanup;
 import io.holdfast.lock.engine.runtime.Engine;
 import io.holdfast.lock.engine.runtime.Stages;
@@ -10,7 +11,10 @@ import io.holdfast.lock.spi.ReservationId;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /** What the calls that make or resume the reservation of one lock have in common. Immutable. */
@@ -18,6 +22,7 @@ public final class ReservationRequests {
 
   public final ReservationBackend backend;
   public final ReservationId id;
+  private final NamedLocks locks;
   private final Engine engine;
   private final int mutexCount;
 
@@ -28,7 +33,10 @@ public final class ReservationRequests {
    * @throws UnsupportedOperationException if the kind of lock or the backend has no reservations
    * @throws IllegalArgumentException if the owner is blank
    */
-  public ReservationRequests(Engine engine, LockKind kind, List<String> lockNames, String owner) {
+  public ReservationRequests(
+      NamedLocks locks, LockKind kind, List<String> lockNames, String owner) {
+    this.locks = locks;
+    this.engine = locks.engine;
     this.id = ReservationId.of(owner, lockNames);
     if (!kind.equals(LockKind.MUTEX)) {
       throw new UnsupportedOperationException(
@@ -45,7 +53,6 @@ public final class ReservationRequests {
             .backend
             .reservations()
             .orElseThrow(() -> engine.unsupported("reservations", alternative));
-    this.engine = engine;
     this.mutexCount = lockNames.size();
   }
 
@@ -70,36 +77,72 @@ public final class ReservationRequests {
    * Sends a request that replaces grants without a lease by a reservation. Repeats it until it has
    * a reply, or until the grants have expired. Closing the client waits for it.
    *
-   * @return the result of the first attempt
+   * @param keepsWaiting receives each failure, and tells whether the caller awaits the next attempt
+   * @return the reply, or the first failure after which the caller does not wait
    */
   public <T> CompletionStage<T> sendUntilAnswered(
-      List<LeaseKey> grants, Supplier<CompletionStage<T>> request) {
+      List<LeaseKey> grants,
+      Supplier<CompletionStage<T>> request,
+      Predicate<Throwable> keepsWaiting) {
     long leaseNanos =
         grants.stream().mapToLong(key -> key.leaseTime().toNanos()).max().orElseThrow();
-    long expiresAt = engine.now() + engine.replyLimitNanos() + leaseNanos;
-    return attempt(request, engine.cleanup.expectRelease(), expiresAt, /* failures= */ 0);
+    Repeated<T> repeated = new Repeated<>(request, keepsWaiting, leaseNanos);
+    repeated.send(/* failures= */ 0);
+    return repeated.result;
   }
 
-  private <T> CompletionStage<T> attempt(
-      Supplier<CompletionStage<T>> request,
-      Cleanup.PendingRelease pending,
-      long expiresAt,
-      int failures) {
-    Supplier<CompletionStage<T>> timed = () -> engine.invokeWithTimeout(request);
-    // A caller waits for the first attempt, so only a large lock queues that attempt.
-    CompletionStage<T> sent =
-        failures == 0 && mutexCount <= Engine.SMALL_CALL
-            ? Stages.invoke(timed)
-            : engine.groupLimiter(mutexCount).send(timed);
-    return sent.whenComplete(
-        (reply, failure) -> {
-          if (failure == null || engine.now() - expiresAt >= 0) {
-            pending.end();
-          } else {
-            engine.timers.schedule(
-                Duration.ofNanos(engine.backoff.retryDelay(failures)),
-                () -> attempt(request, pending, expiresAt, failures + 1));
-          }
-        });
+  private final class Repeated<T> {
+
+    private final Supplier<CompletionStage<T>> request;
+    private final Predicate<Throwable> keepsWaiting;
+    private final long expiresAt;
+    private final CompletableFuture<T> result = new CompletableFuture<>();
+    private final Cleanup.PendingRelease pending = engine.cleanup.expectRelease();
+
+    Repeated(
+        Supplier<CompletionStage<T>> request, Predicate<Throwable> keepsWaiting, long leaseNanos) {
+      this.request = () -> engine.invokeWithTimeout(request);
+      this.keepsWaiting = keepsWaiting;
+      this.expiresAt = engine.now() + engine.replyLimitNanos() + leaseNanos;
+    }
+
+    void send(int failures) {
+      // A caller waits for the first attempt, so only a large lock queues that attempt.
+      boolean isQueued = failures > 0 || mutexCount > Engine.SMALL_CALL;
+      if (isQueued && failures == 0) {
+        failAtClose();
+      }
+      CompletionStage<T> sent =
+          isQueued ? engine.groupLimiter(mutexCount).send(request) : Stages.invoke(request);
+      sent.whenComplete(
+          (reply, thrown) -> {
+            boolean isLast = thrown == null || engine.now() - expiresAt >= 0;
+            if (isLast || !keepsWaiting.test(Stages.unwrap(thrown))) {
+              Stages.complete(result, reply, thrown);
+            }
+            if (isLast) {
+              pending.end();
+            } else {
+              if (!isQueued) {
+                failAtClose();
+              }
+              long delayNanos = engine.backoff.retryDelay(failures);
+              engine.timers.schedule(Duration.ofNanos(delayNanos), () -> send(failures + 1));
+            }
+          });
+    }
+
+    /** Called before the request waits for a timer, because a closed client has none. */
+    private void failAtClose() {
+      Consumer<Outcome> onClose =
+          how ->
+              result.completeExceptionally(
+                  BackendException.transientFailure("the lock client was closed", null));
+      locks.multiLockCalls.add(onClose);
+      var unused = result.whenComplete((reply, thrown) -> locks.multiLockCalls.remove(onClose));
+      if (engine.closed) {
+        onClose.accept(new Outcome.Closed());
+      }
+    }
   }
 }

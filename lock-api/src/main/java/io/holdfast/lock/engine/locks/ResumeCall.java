@@ -104,6 +104,6 @@ final class ResumeCall extends ReservationCall {
 
   private CompletionStage<?> putBack(Batch batch) {
     return requests.sendUntilAnswered(
-        batch.keys, () -> requests.backend.putBack(batch.keys, requests.id));
+        batch.keys, () -> requests.backend.putBack(batch.keys, requests.id), failure -> false);
   }
 }
