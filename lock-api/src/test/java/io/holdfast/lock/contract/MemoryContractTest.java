@@ -15,6 +15,14 @@ class MemoryContractTest extends KindsContractTest {
   private final MemoryBackend.Store store = new MemoryBackend.Store(clock.time());
 
   @Nested
+  class ReservationFaults extends ReservationFaultsContract {
+    @Override
+    protected Deployment deployment() {
+      return MemoryContractTest.this;
+    }
+  }
+
+  @Nested
   class Retention extends RetentionContract {
     @Override
     protected Deployment deployment() {

@@ -46,6 +46,21 @@ class LeaseRecorderTest {
     assertThat(lines).hasSize(1);
   }
 
+  @Test
+  void resumedLeases_areRecordedWithoutAWait() {
+    assertThat(lock.tryReserve("ann", LEASE_TIME)).isTrue();
+    lock.tryResume("ann").orElseThrow().reserve("ann", LEASE_TIME);
+    assertThat(lock.tryReserveAsync("ann", LEASE_TIME)).succeedsWithin(WAIT_TIME).isEqualTo(true);
+    Lease second = lock.tryResumeAsync("ann").toCompletableFuture().join().orElseThrow();
+    assertThat(second.reserveAsync("ann", LEASE_TIME)).succeedsWithin(WAIT_TIME);
+    LeaseHistory history = new LeaseHistory();
+
+    lines.forEach(history::add);
+
+    assertThat(lines).hasSize(4);
+    assertThat(history.size()).isEqualTo(2);
+  }
+
   /** In Marathi, {@code %d} writes digits for which a history would ignore the line. */
   @Test
   void recordedLease_reachesAHistory_inAnyLocale() {

@@ -66,6 +66,8 @@ abstract class OnMasters extends SharedKindsContractTest {
           List.of(
               () -> client.semaphore("x", 2).changeCapacity(3),
               () -> client.election("x").observe(leader -> {}),
+              () -> assertThat(client.lock("x").tryReserve("ann", Duration.ofHours(1))).isTrue(),
+              () -> client.lock("x").tryResume("ann").orElseThrow(),
               () -> client.latch("x", 2),
               () -> client.latch("x", 2, Duration.ofHours(1)),
               () -> client.election("x").leader());

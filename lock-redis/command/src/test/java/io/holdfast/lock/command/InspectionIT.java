@@ -116,6 +116,20 @@ class InspectionIT {
   }
 
   @Test
+  void reservation_isShownWithItsTime_andCanBeReleasedByItsListedName() {
+    assertThat(client.lock("reserved:7a").tryReserve("ann", Duration.ofHours(2))).isTrue();
+    String holder = client.admin().inspect("reserved:7a").owner();
+
+    assertThat(run("ls", "reserved:").output())
+        .contains(holder, "reserved until its owner resumes it; expires in 1 h");
+    assertThat(run("ls", "--json", "reserved:").output())
+        .containsIgnoringCase("\"state\":\"reserved\"");
+    assertThat(run("show", "reserved:7a").output()).contains("reserved until", "in 1 h");
+    assertThat(run("release", "--owner", holder, "reserved:7a").status()).isZero();
+    assertThat(client.lock("reserved:7a").tryResume("ann")).isEmpty();
+  }
+
+  @Test
   void ls_withAFrozenHolder_namesIt_andSaysWhatIsMissing() {
     try (RespClient frozen = RespClient.connect(redis.port())) {
       frozen.command("SET", "frozen:{job}", "x".repeat(22) + "@billing:1", "EX", "7000");

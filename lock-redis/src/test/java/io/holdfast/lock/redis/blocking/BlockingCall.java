@@ -97,6 +97,7 @@ record BlockingCall(String method, String on, Preparation preparation) {
     addLockCall(
         calls, "tryHoldFor(Duration)", "", LockClient::lock, one -> one.tryHoldFor(BRIEFLY));
     addLeases(calls);
+    addReservations(calls);
     addSynchronizers(calls);
     return calls;
   }
@@ -281,6 +282,32 @@ record BlockingCall(String method, String on, Preparation preparation) {
             return ending(method.contains("close") ? candidacy::close : candidacy::resign);
           });
     }
+  }
+
+  /** No reservation outlasts the test, also if its call has put it back. */
+  private static void addReservations(List<BlockingCall> calls) {
+    addLockCall(
+        calls,
+        "tryReserve(String, Duration)",
+        "",
+        LockClient::lock,
+        one -> one.tryReserve("owner", BRIEFLY));
+    add(
+        calls,
+        "DistributedLock.tryResume(String)",
+        (clients, name) -> ending(() -> released(clients.shared().lock(name).tryResume("owner"))));
+    add(
+        calls,
+        "Lease.reserve(String, Duration)",
+        (clients, name) -> {
+          Lease lease = clients.shared().lock(name + ":own", PATIENT).acquire();
+          return () -> {
+            try (lease) {
+              lease.reserve("owner", BRIEFLY);
+            }
+            return null;
+          };
+        });
   }
 
   private static Callable<Boolean> ending(Runnable call) {

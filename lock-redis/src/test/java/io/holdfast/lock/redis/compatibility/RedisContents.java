@@ -80,7 +80,8 @@ final class RedisContents implements AutoCloseable {
 
   private static String withPlaceholders(String line) {
     return line.replaceAll("holdfast:inbox:[\\w-]{16}", "<inbox>")
-        .replaceAll("[\\w-]{22}(?=@| job)", "<token>")
+        .replaceAll("[\\w-]{22}(?=(\\.\\d+)?@| job)", "<token>")
+        .replaceAll("(?<=<token>\\.)\\d{13}", "<milliseconds>")
         .replaceAll("\\b\\d{16}\\b", "<number>")
         .replaceAll("(?<=held <number> )\\d+", "<microseconds>");
   }

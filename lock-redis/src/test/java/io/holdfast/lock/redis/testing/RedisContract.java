@@ -7,6 +7,7 @@ import io.holdfast.lock.LockClient;
 import io.holdfast.lock.LockType;
 import io.holdfast.lock.contract.Deployment;
 import io.holdfast.lock.contract.KindsContractTest;
+import io.holdfast.lock.contract.ReservationFaultsContract;
 import io.holdfast.lock.contract.RetentionContract;
 import io.holdfast.lock.redis.RedisLocks;
 import io.holdfast.lock.redis.internal.script.RedisKeys;
@@ -24,6 +25,14 @@ public abstract class RedisContract extends KindsContractTest {
 
   /** A request timeout that outlasts a pause. */
   private static final Duration PATIENT = Duration.ofSeconds(10);
+
+  @Nested
+  class ReservationFaults extends ReservationFaultsContract {
+    @Override
+    protected Deployment deployment() {
+      return RedisContract.this;
+    }
+  }
 
   @Nested
   class Retention extends RetentionContract {

@@ -281,6 +281,60 @@ class LocksInCodeTest {
         .isEmpty();
   }
 
+  private Lease reserveAndResume(String name) {
+    assertThat(locks.lock(name).tryReserve("ann", Duration.ofHours(1))).isTrue();
+    return locks.lock(name).tryResume("ann").orElseThrow();
+  }
+
+  @Test
+  void tryReserve_isRight() {
+    assertThat(
+            commit(
+                () ->
+                    assertThat(locks.lock("seat").tryReserve("ann", Duration.ofHours(1))).isTrue()))
+        .isEmpty();
+  }
+
+  @Test
+  void tryResume_isRefused_andKeepsTheReservation() {
+    try (BankApplication strict = new BankApplication(URL, Access.JDBC)) {
+      var seat = strict.locks.lock("seat");
+      assertThat(seat.tryReserve("ann", Duration.ofHours(1))).isTrue();
+
+      assertThatThrownBy(() -> strict.bank.inTransaction(() -> seat.tryResume("ann").orElseThrow()))
+          .hasMessageContaining("requests lock 'seat' inside");
+
+      seat.tryResume("ann").orElseThrow().close();
+    }
+  }
+
+  @Test
+  void reserve_beforeTheCommit_isReported() {
+    Lease lease = reserveAndResume("seat:early");
+
+    assertReported(() -> lease.reserve("ann", Duration.ofHours(1)));
+  }
+
+  @Test
+  void reserve_afterTheCommit_isRight() {
+    Lease lease = reserveAndResume("seat:late");
+    commit(app::deposit);
+
+    lease.reserve("ann", Duration.ofHours(1));
+
+    assertThat(commit(app::deposit)).isEmpty();
+  }
+
+  @Test
+  void resumedLease_thatIsLost_rollsItsTransactionBack() {
+    try (Lease lease = reserveAndResume("seat:lost")) {
+      locks.admin().forceRelease(lease.lockName());
+
+      assertThatThrownBy(() -> bank.inTransaction(app::deposit))
+          .isInstanceOf(LeaseLostException.class);
+    }
+  }
+
   @Test
   void readLock_isRight() {
     assertThat(commit(() -> locks.readWriteLock("a").readLock().acquire().close())).isEmpty();

@@ -91,6 +91,13 @@ class NoOpLocksTest {
   }
 
   @Test
+  void reservations_areAlwaysGranted(@Autowired LockClient locks) {
+    assertThat(locks.lock("seat").tryReserve("ann", Duration.ofMinutes(1))).isTrue();
+
+    locks.lock("seat").tryResume("bob").orElseThrow().reserve("bob", Duration.ofMinutes(1));
+  }
+
+  @Test
   void fencingTokens_ofALaterContext_areGreater() {
     long earlier = worker.work(7, null);
 

@@ -1,0 +1,290 @@
+package io.holdfast.lock.redis.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.holdfast.lock.DistributedLock;
+import io.holdfast.lock.Guarantee;
+import io.holdfast.lock.Lease;
+import io.holdfast.lock.LeaseEnd;
+import io.holdfast.lock.LockClient;
+import io.holdfast.lock.LockOptions;
+import io.holdfast.lock.LockUnavailableException;
+import io.holdfast.lock.ReleaseResult;
+import io.holdfast.lock.redis.RedisLocks;
+import io.holdfast.server.embedded.VirtualRedis;
+import io.holdfast.server.simulation.VirtualHost;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Reservations on one Redis: their cost, and requests that are late or have no reply. */
+class ReservationScriptTest extends VirtualServerFixture {
+
+  private static final String ANN = "session of Ann";
+  private static final Duration TIME = Duration.ofMinutes(10);
+
+  private final VirtualHost replicaHost = network.host("replica");
+  private final List<String[]> sent = new ArrayList<>();
+  private final LockClient client = connect(sent::add);
+  private final DistributedLock lock = client.lock(NAME);
+  private final DistributedLock elsewhere = connect().lock(NAME);
+
+  private void reserve(DistributedLock seats) {
+    assertThat(await(seats.tryReserveAsync(ANN, TIME))).isTrue();
+  }
+
+  private Lease resume(DistributedLock seats) {
+    return await(seats.tryResumeAsync(ANN)).orElseThrow();
+  }
+
+  /** Any reply with the server's time lets the client set its deadlines. */
+  private void learnTheClock() {
+    acquireAndRelease(client.lock("other"));
+  }
+
+  private Duration remaining() {
+    return Duration.ofMillis(Long.parseLong(command("PTTL", KEY).strip().substring(1)));
+  }
+
+  private void assertUnavailable(CompletionStage<?> call) {
+    network.advance(Duration.ofSeconds(10));
+    assertThatThrownBy(() -> call.toCompletableFuture().getNow(null))
+        .hasCauseInstanceOf(LockUnavailableException.class);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2, 256})
+  void eachStep_takesOneRoundTrip(int count) {
+    DistributedLock seats =
+        client.multiLock(IntStream.range(0, count).mapToObj(i -> "seat:" + i).toList());
+    learnTheClock();
+    resetCounts();
+
+    CompletableFuture<Boolean> reserved = seats.tryReserveAsync(ANN, TIME).toCompletableFuture();
+    network.advance(ONE_WAY.multipliedBy(3));
+    assertThat(reserved).isCompletedWithValue(true);
+    CompletableFuture<Optional<Lease>> resumed = seats.tryResumeAsync(ANN).toCompletableFuture();
+    network.advance(ONE_WAY.multipliedBy(3));
+    CompletionStage<Void> converted = resumed.getNow(null).orElseThrow().reserveAsync(ANN, TIME);
+    network.advance(ONE_WAY.multipliedBy(3));
+
+    assertThat(converted.toCompletableFuture()).isCompleted();
+    assertThat(scriptsRun()).isEqualTo(3);
+  }
+
+  @Test
+  void owner_reachesRedisOnlyAsADigest() {
+    reserve(lock);
+    await(resume(lock).reserveAsync(ANN, TIME));
+
+    assertThat(sent).isNotEmpty().noneMatch(words -> String.join(" ", words).contains("Ann"));
+  }
+
+  @Test
+  void closedLease_leavesOnlyTheFencingCounter() {
+    reserve(lock);
+    await(resume(lock).reserveAsync(ANN, TIME));
+
+    await(resume(elsewhere).releaseAsync());
+
+    assertThat(command("KEYS", "*")).isEqualTo("*1\r\n$14\r\nholdfast:fence\r\n");
+  }
+
+  @Test
+  void resumedLease_noticesThatItsKeyWasDeleted() {
+    reserve(elsewhere);
+    Lease lease = resume(lock);
+    network.advance(Duration.ofSeconds(1));
+
+    command("DEL", KEY);
+
+    assertThat(await(lease.ended())).isInstanceOf(LeaseEnd.Lost.class);
+  }
+
+  // ---- waiters
+
+  @Test
+  void freeLockWithAWaiter_isLeftToThatWaiter() {
+    acquire(connect().lock(NAME));
+    CompletionStage<Lease> waiter = elsewhere.acquireAsync();
+    network.advance(Duration.ofMillis(10));
+    command("DEL", KEY);
+
+    assertThat(await(lock.tryReserveAsync(ANN, TIME))).isFalse();
+
+    assertThat(await(waiter).isHeld()).isTrue();
+  }
+
+  @Test
+  void freeLockWithADeadWaiter_isReserved() {
+    command("ZADD", KEY + ":queue", "1", "holdfast:inbox:gone 30000 10000 0 token@gone");
+
+    reserve(lock);
+
+    assertThat(remaining()).isGreaterThan(TIME.minusSeconds(1));
+  }
+
+  @Test
+  void multiLockOfRetainedMutexes_isReserved() {
+    List<String> names = List.of("a", "b", "c");
+    LockOptions retained = LockOptions.builder().retain(Duration.ofMinutes(1)).build();
+    acquireAndRelease(connect().multiLock(names, retained));
+
+    reserve(client.multiLock(names));
+  }
+
+  @Test
+  void reserve_ofARetainedLock_keepsLaterTokensAboveItsOwn() {
+    DistributedLock retained =
+        client.lock(NAME, LockOptions.builder().retain(Duration.ofMinutes(1)).build());
+    acquireAndRelease(retained);
+    network.advance(Duration.ofMillis(10));
+    Lease last = acquire(retained);
+    serverHost.jump(Duration.ofMillis(-400));
+
+    await(last.reserveAsync(ANN, TIME));
+
+    assertThat(resume(elsewhere).fencingToken()).isGreaterThan(last.fencingToken());
+  }
+
+  // ---- late requests
+
+  @Test
+  void lateRequests_ofAFinishedSale_changeNothing() {
+    reserve(lock);
+    await(resume(lock).reserveAsync(ANN, TIME));
+    await(resume(lock).releaseAsync());
+    network.advance(Duration.ofSeconds(2));
+
+    sent.forEach(this::command);
+    assertThat(command("EXISTS", KEY)).isEqualTo(":0\r\n");
+
+    reserve(elsewhere);
+    String next = command("GET", KEY);
+    sent.forEach(this::command);
+    assertThat(command("GET", KEY)).isEqualTo(next);
+  }
+
+  @Test
+  void repeatedResume_doesNotShortenItsLease() {
+    reserve(elsewhere);
+    Lease lease = resume(lock);
+    List<String[]> late = List.copyOf(sent);
+    await(lease.renewAsync(Duration.ofHours(1)));
+
+    late.forEach(this::command);
+
+    assertThat(remaining()).isGreaterThan(Duration.ofMinutes(59));
+    assertThat(await(lease.releaseAsync())).isEqualTo(ReleaseResult.RELEASED);
+  }
+
+  @Test
+  void jumpOfTheServersClock_failsNoCall() {
+    learnTheClock();
+    serverHost.jump(Duration.ofMinutes(1));
+    reserve(lock);
+    serverHost.jump(Duration.ofMinutes(1));
+
+    assertThat(resume(lock).isHeld()).isTrue();
+  }
+
+  // ---- failures
+
+  /** Lets the request that was just sent arrive, and delays its reply beyond the timeout. */
+  private void loseReply() {
+    network.advance(ONE_WAY.dividedBy(2));
+    network.delay(Duration.ofSeconds(3), Duration.ofSeconds(3));
+    network.advance(ONE_WAY.multipliedBy(2));
+    network.delay(ONE_WAY, ONE_WAY);
+  }
+
+  @Test
+  void resumeWithoutAReply_putsTheReservationBack_withItsOriginalEnd() {
+    reserve(lock);
+    CompletionStage<?> call = lock.tryResumeAsync(ANN);
+    loseReply();
+    assertThat(command("GET", KEY)).doesNotContain("reservation:");
+
+    assertUnavailable(call);
+
+    assertThat(remaining()).isBetween(TIME.minusMillis(10_010), TIME.minusMillis(9_990));
+    assertThat(resume(elsewhere).isHeld()).isTrue();
+  }
+
+  @Test
+  void resumeWithoutAReply_whoseReservationHasExpiredSince_servesTheNextWaiter() {
+    assertThat(await(lock.tryReserveAsync(ANN, Duration.ofMillis(500)))).isTrue();
+    CompletionStage<Lease> waiter = elsewhere.acquireAsync();
+    network.advance(Duration.ofMillis(10));
+    CompletionStage<?> call = lock.tryResumeAsync(ANN);
+    loseReply();
+
+    assertUnavailable(call);
+
+    assertThat(await(waiter).isHeld()).isTrue();
+  }
+
+  @Test
+  void resume_onAServerThatHasBecomeAReplica_throwsInsteadOfFindingNoReservation() {
+    learnTheClock();
+    command("REPLICAOF", "nowhere", "6379");
+
+    assertUnavailable(lock.tryResumeAsync(ANN));
+  }
+
+  @Test
+  void fullMemory_refusesNewReservations_butNotThatOfALease() {
+    Lease lease = acquire(lock);
+    command("CONFIG", "SET", "maxmemory", "1");
+
+    await(lease.reserveAsync(ANN, TIME));
+
+    assertUnavailable(client.multiLock(List.of("a", "b")).tryReserveAsync(ANN, TIME));
+    assertThat(command("KEYS", "holdfast:{*")).startsWith("*1\r\n").contains(KEY);
+  }
+
+  // ---- replicas
+
+  private DistributedLock lockThatAwaitsAReplica() {
+    VirtualRedis replica = VirtualRedis.start(network, replicaHost);
+    replica.execute("REPLICAOF", serverHost.address(), Integer.toString(VirtualRedis.PORT));
+    network.advance(Duration.ofSeconds(2));
+    return connect(RedisLocks.builder().awaitReplicas(1, Duration.ofMillis(200)), words -> {})
+        .lock(NAME);
+  }
+
+  @Test
+  void eachStep_waitsForReplicas() {
+    DistributedLock replicated = lockThatAwaitsAReplica();
+    resetCounts();
+
+    reserve(replicated);
+    reserve(replicated);
+    Lease lease = resume(replicated);
+    await(lease.reserveAsync(ANN, TIME));
+
+    assertThat(lease.guarantee()).isEqualTo(new Guarantee.Replicas(1));
+    assertThat(calls("wait")).isEqualTo(4);
+  }
+
+  @Test
+  void callsThatNoReplicaAcknowledges_throwAndAreUndone() {
+    DistributedLock replicated = lockThatAwaitsAReplica();
+    network.partition(serverHost, replicaHost);
+
+    assertUnavailable(replicated.tryReserveAsync(ANN, TIME));
+    assertThat(command("EXISTS", KEY)).isEqualTo(":0\r\n");
+
+    reserve(elsewhere);
+    assertUnavailable(replicated.tryResumeAsync(ANN));
+    assertThat(resume(elsewhere).isHeld()).isTrue();
+  }
+}
