@@ -74,6 +74,30 @@ final class LockCode {
     }
   }
 
+  /** The reader's own service. */
+  interface Bookings {
+    boolean chargeAndConfirm(String bookingId);
+  }
+
+  /** The reader's own exception. */
+  @SuppressWarnings("serial")
+  static final class ReservationEnded extends RuntimeException {}
+
+  static boolean reserve(LockClient locks, String bookingId) {
+    DistributedLock seats = locks.multiLock(List.of("seat:7a", "seat:7b"));
+
+    boolean isReserved = seats.tryReserve(bookingId, Duration.ofMinutes(10));
+    return isReserved;
+  }
+
+  static void resume(DistributedLock seats, String bookingId, Bookings bookings) {
+    try (Lease lease = seats.tryResume(bookingId).orElseThrow(ReservationEnded::new)) {
+      if (!bookings.chargeAndConfirm(bookingId)) { // has its own transaction
+        lease.reserve(bookingId, Duration.ofMinutes(5)); // the buyer may try another card
+      }
+    }
+  }
+
   static void latch(LockClient locks) throws InterruptedException {
     DistributedLatch ready = locks.latch("import:2024-06-01", 3); // opens after three parties
 

@@ -2,6 +2,7 @@ package io.holdfast.examples.documents;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.holdfast.lock.Lease;
 import io.holdfast.lock.LockClient;
@@ -11,6 +12,7 @@ import io.lettuce.core.RedisClient;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
@@ -45,6 +47,20 @@ class PlainSamplesIT {
     LockCode.latch(locks);
 
     assertThat(latch.await(BUSY)).isTrue();
+  }
+
+  @Test
+  void reservation_survivesADeclinedCard_andEndsWithTheSale() {
+    var seats = locks.multiLock(List.of("seat:7a", "seat:7b"));
+    assertThat(LockCode.reserve(locks, "booking:1")).isTrue();
+
+    LockCode.resume(seats, "booking:1", declined -> false);
+    assertThat(LockCode.reserve(locks, "booking:2")).isFalse();
+    LockCode.resume(seats, "booking:1", paid -> true);
+
+    assertThatThrownBy(() -> LockCode.resume(seats, "booking:1", paid -> true))
+        .isInstanceOf(LockCode.ReservationEnded.class);
+    assertThat(LockCode.reserve(locks, "booking:2")).isTrue();
   }
 
   @Test
