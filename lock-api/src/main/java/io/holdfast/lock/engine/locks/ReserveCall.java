@@ -1,6 +1,7 @@
 package io.holdfast.lock.engine.locks;
 
 import io.holdfast.lock.LockOptions;
+import io.holdfast.lock.ReleaseResult;
 import io.holdfast.lock.engine.lease.Acquisition;
 import io.holdfast.lock.engine.lease.LeaseHandle;
 import io.holdfast.lock.engine.lease.NamedLocks;
@@ -112,11 +113,18 @@ final class ReserveCall extends ReservationCall {
         .thenCompose(
             how -> {
               if (how instanceof Outcome.Granted granted) {
-                return ((LeaseHandle) granted.lease()).beginRelease().thenRun(() -> {});
+                return ((LeaseHandle) granted.lease()).beginRelease().thenAccept(this::onReleased);
               }
               stop(how);
               return DONE;
             });
+  }
+
+  /** Without that release, the next request would take this client for another holder. */
+  private void onReleased(ReleaseResult result) {
+    if (result == ReleaseResult.UNCONFIRMED) {
+      stop(Outcome.Unavailable.withoutReply(engine.backend.requestTimeout()));
+    }
   }
 
   @Override

@@ -19,11 +19,14 @@ import io.holdfast.lock.ReleaseResult;
 import io.holdfast.lock.engine.DefaultLockClient;
 import io.holdfast.lock.engine.EngineFixture;
 import io.holdfast.lock.engine.runtime.CallerListener;
+import io.holdfast.lock.spi.LockBackend;
 import io.holdfast.lock.spi.LockEvents;
 import io.holdfast.lock.spi.LockKind;
 import io.holdfast.lock.spi.ReservationId;
 import io.holdfast.lock.testkit.InterceptedReservations;
+import io.holdfast.lock.testkit.MemoryBackend;
 import io.holdfast.lock.testkit.MemoryBackend.Fault;
+import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -171,6 +174,27 @@ class ReservationTest {
     assertThat(elsewhere.tryReserve(ANN, TIME)).isFalse();
 
     assertThat(fixture.runtime.granted(waiter).isHeld()).isTrue();
+  }
+
+  @Test
+  void tryReserve_thatCannotFreeARetainedLock_throwsInsteadOfReturningFalse() {
+    LockOptions retained = LockOptions.builder().retain(TIME).build();
+    LockClient retaining =
+        DefaultLockClient.create(
+            MemoryBackend.withTracking(fixture.store), retained, fixture.runtime);
+    fixture.runtime.granted(retaining.lock(NAME).acquireAsync().toCompletableFuture()).close();
+    LockBackend backend =
+        (LockBackend)
+            Proxy.newProxyInstance(
+                LockBackend.class.getClassLoader(),
+                new Class<?>[] {LockBackend.class},
+                (proxy, method, arguments) ->
+                    method.getName().equals("release")
+                        ? LOST_REQUEST.apply(() -> null)
+                        : method.invoke(fixture.backend, arguments));
+    LockClient client = DefaultLockClient.create(backend, LockOptions.defaults(), fixture.runtime);
+
+    assertFails(client.lock(NAME).tryReserveAsync(ANN, TIME), LockUnavailableException.class);
   }
 
   @Test

@@ -3,8 +3,8 @@
 --   <token>@<id>               reserved. The id is "reservation:" and a digest of the owner and of all names of the
 --                              lock. The token is that of the call that has made the reservation
 --   <token>.1@<id>             extended by another call, so that the first call's release no longer finds its value
---   <token>.<expiry>@<client>  resumed. The expiry is that of the reservation, in ms of the server's clock. It is stored
---                              for put-back.lua, because the client does not know it if the reply was lost
+--   <token>.<expiry>@<client>  resumed. The expiry is that of the reservation, in ms of the server's clock. It is
+--                              stored for put-back.lua, because the client does not know it if the reply was lost
 
 -- The result of a request that has arrived after its deadline, and has changed nothing.
 local TOO_LATE = 4

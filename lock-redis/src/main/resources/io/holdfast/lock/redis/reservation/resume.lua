@@ -6,7 +6,7 @@
 --   client            the client's name
 --   lease, counter    see acquire.lua
 --   deadline          see reserve.lua. A later request could find the owner's next reservation
--- Returns {GRANTED, now, fencing token, the expiry in the new value: see reservation.lua}, or {REFUSED or TOO_LATE, now}
+-- Returns {GRANTED, now, fencing token, the expiry in the new value (reservation.lua)}, or {REFUSED or TOO_LATE, now}
 
 local count, token, id, client, lease, counter, deadline = unpack(ARGV)
 
