@@ -171,7 +171,8 @@ class LocksPageIT {
   @Test
   void locks_areSortedByAge_afterDeadlocksAndSilentHolders() {
     assertThat(SEEN.get("names").split("\n", -1))
-        .containsExactly("order:1", "stock:7", "stuck", "old", HOSTILE_NAME, "young", REPORT);
+        .containsExactly(
+            "order:1", "stock:7", "stuck", "old", HOSTILE_NAME, "young", REPORT, "seat:7a");
   }
 
   @Test
@@ -212,6 +213,11 @@ class LocksPageIT {
   void frozenHolder_hasItsName_itsRemainingTime_andAButton() {
     assertThat(SEEN.get("frozen").replace('\u00a0', ' '))
         .contains("shop@d:4", "does not answer", "expires in 2 h", "Release");
+  }
+
+  @Test
+  void reservation_showsItsRemainingTime() {
+    assertThat(SEEN.get("reserved").replace('\u00a0', ' ')).contains("reserved", "expires in 1 h");
   }
 
   @Test
