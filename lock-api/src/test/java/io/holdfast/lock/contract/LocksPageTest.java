@@ -47,7 +47,16 @@ class LocksPageTest {
     void send() {
       done.add("report");
     }
+
+    /** Declines every card. */
+    boolean chargeAndConfirm(String bookingId) {
+      done.add(bookingId);
+      return false;
+    }
   }
+
+  @SuppressWarnings("serial") // It is never serialized.
+  private static final class ReservationEnded extends RuntimeException {}
 
   private void show(String what) {
     done.add(what);
@@ -158,6 +167,26 @@ class LocksPageTest {
       assertThat(lease.isHeld()).isTrue();
     }
     assertThat(gpus.available()).isEqualTo(8);
+  }
+
+  @Test
+  void reservation_afterADeclinedCard_lastsFiveMinutes() {
+    String bookingId = "booking:1";
+    Work bookings = new Work();
+    DistributedLock seats = locks.multiLock(List.of("seat:7a", "seat:7b"));
+
+    boolean isReserved = seats.tryReserve(bookingId, Duration.ofMinutes(10));
+    try (Lease lease = seats.tryResume(bookingId).orElseThrow(ReservationEnded::new)) {
+      if (!bookings.chargeAndConfirm(bookingId)) {
+        lease.reserve(bookingId, Duration.ofMinutes(5));
+      }
+    }
+
+    assertThat(isReserved).isTrue();
+    runtime.advance(Duration.ofSeconds(299));
+    assertThat(store.isHeld("seat:7a")).isTrue();
+    runtime.advance(Duration.ofSeconds(1));
+    assertThat(store.isAnythingHeld()).isFalse();
   }
 
   @Test
