@@ -25,7 +25,8 @@ class FeaturesIT {
     PrintStream out = new PrintStream(printed, true, StandardCharsets.UTF_8);
     List<String> arguments =
         new ArrayList<>(List.of("--features", "--smoke", "--out", results.toString()));
-    for (String feature : List.of("list, 100 ", "mutex, free", "multi-lock, 20 ", "job")) {
+    for (String feature :
+        List.of("list, 100 ", "mutex, free", "multi-lock, 20 ", "reservation", "job")) {
       arguments.addAll(List.of("--only", feature));
     }
 
@@ -38,6 +39,7 @@ class FeaturesIT {
             "| list, 100 locks | endpoint |",
             "| mutex, free | ShedLock adapter | ShedLock |",
             "| multi-lock, 20 keys | Kotlin | Redisson |",
+            "| reservation, resuming a mutex | `CompletionStage` | 1 round trip |",
             "| job, with a delay of 1 ms | annotation | ShedLock |")
         .doesNotContain("latch");
   }
