@@ -13,6 +13,7 @@ import org.springframework.scheduling.annotation.EnableScheduling;
  *   <li>{@code jobs}: {@link ConditionalJobs}. The build's AOT processing uses this profile.
  *   <li>{@code consumer}: {@link LeadingConsumer}
  *   <li>{@code live-leader}: {@link LiveLeader}
+ *   <li>{@code box-office}: {@link BoxOffice}
  * </ul>
  */
 @SpringBootApplication(proxyBeanMethods = false)
