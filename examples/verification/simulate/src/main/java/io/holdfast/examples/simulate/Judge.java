@@ -13,6 +13,7 @@ import java.util.EnumMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionException;
 import java.util.stream.Stream;
@@ -33,6 +34,7 @@ final class Judge {
   private final boolean expectsExclusion;
   private final Timeline timeline;
   private final Trace trace;
+  private final ReservationJudge reservations;
   private final List<Violation> violations = new ArrayList<>();
   private final Map<LockType, List<Grant>> grants = new EnumMap<>(LockType.class);
   private final Map<LockType, Long> highestWritten = new EnumMap<>(LockType.class);
@@ -73,6 +75,11 @@ final class Judge {
     this.expectsExclusion = schedule.isWithinBounds();
     this.timeline = timeline;
     this.trace = trace;
+    this.reservations = new ReservationJudge(this, timeline, schedule.requestTimeout());
+  }
+
+  ReservationJudge reservations() {
+    return reservations;
   }
 
   /** Returns whether the faults of this schedule must not lead to two holders. */
@@ -105,6 +112,13 @@ final class Judge {
         grants.computeIfAbsent(grant.want().kind().type(), any -> new ArrayList<>());
     earlier.stream().filter(grant::excludes).forEach(other -> compare(grant, other));
     judgePermits(grant, earlier);
+    reservations
+        .holder()
+        .ifPresent(
+            booking ->
+                overlap(
+                    "%s was granted %s while it is reserved as %s"
+                        .formatted(grant.client(), grant.want(), booking)));
     earlier.add(grant);
     current.add(grant);
     if (grant.isFixed()) {
@@ -130,6 +144,13 @@ final class Judge {
               .formatted(
                   grant.client(), grant.want(), grant.token(), other.client(), other.token()));
     }
+  }
+
+  /** Returns a lease of the mutex that its holder considers valid. */
+  Optional<Grant> mutexHolder() {
+    return grants.getOrDefault(LockType.MUTEX, List.of()).stream()
+        .filter(Grant::isBelieved)
+        .findFirst();
   }
 
   /** Called when a writer admits readers, which one server grants before the writer has a reply. */
@@ -173,7 +194,7 @@ final class Judge {
             .formatted(client, failure.getMessage()));
   }
 
-  private void overlap(String detail) {
+  void overlap(String detail) {
     if (expectsExclusion) {
       violate(Violation.Invariant.MUTUAL_EXCLUSION, detail);
     } else {
@@ -357,7 +378,7 @@ final class Judge {
   }
 
   /** Returns how far two clocks may have drifted apart after the given time. */
-  private static long driftNanos(long elapsedNanos) {
+  static long driftNanos(long elapsedNanos) {
     return elapsedNanos / 100;
   }
 
@@ -408,8 +429,7 @@ final class Judge {
    * released since then was not handed to it.
    */
   private void refusedInTime(Waiting request) {
-    boolean isHeld =
-        grants.getOrDefault(LockType.MUTEX, List.of()).stream().anyMatch(Grant::isBelieved);
+    boolean isHeld = mutexHolder().isPresent();
     if (request.want() == Want.MUTEX && !isHeld) {
       long servedUntil =
           Math.min(timeline.nowNanos(), request.untilNanos())

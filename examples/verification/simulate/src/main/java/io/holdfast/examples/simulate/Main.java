@@ -77,6 +77,9 @@ final class Main {
           invariant.name().toLowerCase(Locale.ROOT).replace('_', ' '),
           total.violations().getOrDefault(invariant, 0L));
     }
+    if (total.resumed() > 0) {
+      out.printf("%nResumed reservations: %s%n", total.resumed());
+    }
     if (total.expectedOverlaps() > 0) {
       out.printf(
           "%nOverlapping leases after a clock jump, a forced release or a deleted lock: %s%nThese"

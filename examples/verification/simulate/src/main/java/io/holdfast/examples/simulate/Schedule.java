@@ -84,6 +84,8 @@ record Schedule(
     ONE_SERVER_CALM(),
     /** An operator deletes locks on one server, and their holders must detect it soon. */
     ONE_SERVER_DELETED(12),
+    /** Reservations of mutexes and multi-locks on one server, also with late requests. */
+    RESERVATIONS(1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 13, 14, 15, 16),
     /**
      * Readers and writers on a quorum, with the faults of a storm, late requests and partitions.
      */
@@ -108,7 +110,13 @@ record Schedule(
       return this == ONE_SERVER
           || this == ONE_SERVER_REORDERED
           || this == ONE_SERVER_CALM
-          || this == ONE_SERVER_DELETED;
+          || this == ONE_SERVER_DELETED
+          || this == RESERVATIONS;
+    }
+
+    /** Returns whether the schedule has one server, and all faults that its locks must survive. */
+    boolean isStormOnOneServer() {
+      return this == ONE_SERVER || this == RESERVATIONS;
     }
 
     /** Returns whether the schedule uses a quorum for something other than a mutex. */
@@ -357,6 +365,10 @@ record Schedule(
         drawn == 0 ? Kind.ONE_SERVER_CALM : drawn == 1 ? Kind.ONE_SERVER_DELETED : Kind.ONE_SERVER;
     // Only long leases are held long enough to be verified and watched.
     int scale = kind == Kind.ONE_SERVER_DELETED || random.nextInt(4) == 0 ? LONG : 1;
+    return onOneServer(seed, kind, scale, random);
+  }
+
+  private static Schedule onOneServer(long seed, Kind kind, int scale, SplittableRandom random) {
     List<Planned> faults = new ArrayList<>();
     if (kind != Kind.ONE_SERVER_CALM) {
       int[] swarm = swarm(random, kind);
@@ -378,6 +390,24 @@ record Schedule(
     // A short lease could expire between two polls, and its waiter would then lose its turn.
     int scale = usual.kind == Kind.ONE_SERVER_CALM ? MEDIUM : usual.scale;
     return new Schedule(seed, usual.kind, scale, false, usual.faults, true, WaitLimit.NONE);
+  }
+
+  /** Returns the schedule of a seed with reservations. A fifth have a restricted server. */
+  static Schedule ofReservations(long seed) {
+    SplittableRandom random = new SplittableRandom(seed ^ 0xE7037ED1A0B428DBL);
+    int scale = random.nextInt(4) == 0 ? LONG : 1;
+    Schedule usual = onOneServer(seed, Kind.RESERVATIONS, scale, random);
+    boolean isServerless = seed % 5 == 0;
+    return new Schedule(
+        seed, usual.kind, usual.scale, false, usual.faults, isServerless, WaitLimit.NONE);
+  }
+
+  /**
+   * Returns whether each mutex needs a script of its own, as in a cluster. Never in a burst: see
+   * "Not covered" in docs/contributing/simulation.md.
+   */
+  boolean isSharded() {
+    return kind == Kind.RESERVATIONS && seed % 3 == 0 && !isOverload();
   }
 
   /**
@@ -428,7 +458,7 @@ record Schedule(
    */
   private Schedule withClientTrouble(SplittableRandom random) {
     int drawn = random.nextInt(64);
-    if ((kind != Kind.STORM && kind != Kind.ONE_SERVER) || (drawn > 16 && drawn < 60)) {
+    if ((kind != Kind.STORM && !kind.isStormOnOneServer()) || (drawn > 16 && drawn < 60)) {
       return this;
     }
     if (drawn == 0) {
@@ -640,6 +670,13 @@ record Schedule(
   /** Returns whether all clients stay until the end. */
   boolean keepsClients() {
     return faults.stream().noneMatch(planned -> planned.fault().endsClient());
+  }
+
+  /** Returns whether a request on a lost connection may run that much later, or more. */
+  boolean overtakesFor(long nanos) {
+    return faults.stream()
+        .anyMatch(
+            one -> one.fault() instanceof Fault.RequestOvertaken late && late.nanos() >= nanos);
   }
 
   /** Returns when the last fault has ended. */

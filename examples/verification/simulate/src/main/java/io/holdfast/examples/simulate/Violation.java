@@ -11,7 +11,7 @@ record Violation(Invariant invariant, long atNanos, String detail) {
 
   /** The guarantees. Three of them are also in docs/spec/RedLock.tla, with the same names. */
   enum Invariant {
-    /** No two leases of one lock are valid at once. */
+    /** No two leases or reservations of one lock are valid at once. */
     MUTUAL_EXCLUSION,
     /** No quorum of masters frees the lock before the lease ends by the clock of its holder. */
     NO_QUORUM_FREE,
@@ -59,6 +59,8 @@ record Violation(Invariant invariant, long atNanos, String detail) {
     LOSS_IS_NOTICED_EARLY,
     /** A lease ends within its lease time after a forced release, whatever masters forget. */
     FORCED_RELEASE_LASTS,
+    /** Of the calls that resume a reservation within its time, one gets the lease or fails. */
+    RESERVATION_IS_KEPT,
     /** A client holds no Java lock while it sends a request, so that its other threads go on. */
     REQUESTS_HOLD_NO_LOCK,
     /**

@@ -30,6 +30,7 @@ enum Want {
     return switch (schedule) {
       case READERS -> random.nextBoolean() ? READER : WRITER;
       case PERMITS -> random.nextInt(6) == 0 ? ALL_PERMITS : ONE_PERMIT;
+      case RESERVATIONS -> random.nextBoolean() ? MUTEX : MULTI_LOCK;
       case MOVING -> any(random);
       default -> schedule.isOneServer() ? any(random) : MUTEX;
     };

@@ -16,6 +16,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** A process that repeatedly acquires locks, works while it holds them, and releases them. */
@@ -40,10 +43,12 @@ final class Worker {
   private final World world;
   private final SplittableRandom random;
   private final boolean isRetaining;
+  private final Buyer buyer;
   private Judge.@Nullable Grant lastGrant;
   private int waiting;
   private int holding;
   private int freeLocks;
+  private int extraCalls;
   private boolean holdsLong;
   private boolean closed;
 
@@ -67,6 +72,7 @@ final class Worker {
     this.world = world;
     this.random = random;
     this.isRetaining = !world.schedule().retention().isZero() && random.nextBoolean();
+    this.buyer = new Buyer(this, locks, world, random);
   }
 
   Machine machine() {
@@ -216,11 +222,15 @@ final class Worker {
     return random.nextLong(leastMillis * MILLI, mostMillis * MILLI) * world.schedule().scale();
   }
 
-  private void later(long nanos, Runnable task) {
+  void later(long nanos, Runnable task) {
     world.timeline().after(nanos, () -> machine.receive(task));
   }
 
   private void want() {
+    if (extraCalls > 0) {
+      extraCalls--; // An extra call starts no series of its own.
+      return;
+    }
     if (world.isEnding() || closed) {
       return;
     }
@@ -232,7 +242,7 @@ final class Worker {
     }
     // Schedules without faults check the order of the waiters, which these options change.
     boolean hasMoreOptions =
-        world.schedule().kind() == Schedule.Kind.ONE_SERVER
+        world.schedule().kind().isStormOnOneServer()
             || (world.schedule().kind().isMoving() && !world.schedule().movePlan().hasQuorum());
     if (hasMoreOptions && !isFixed && random.nextInt(4) == 0) {
       leaseTime = leaseTime.multipliedBy(4).dividedBy(3);
@@ -257,6 +267,10 @@ final class Worker {
       if (random.nextInt(4) == 0) {
         options.localHandover(2, leaseTime);
       }
+    }
+    if (hasReservations() && random.nextInt(4) != 0) {
+      buyer.call(options.build(), isFixed);
+      return;
     }
     Attempt attempt = acquire(want, options.waitTime(waitTime).build(), isFixed);
     Schedule.Kind kind = world.schedule().kind();
@@ -299,6 +313,46 @@ final class Worker {
                   }
                 }));
     return attempt;
+  }
+
+  private boolean hasReservations() {
+    return world.schedule().kind() == Schedule.Kind.RESERVATIONS;
+  }
+
+  /** Makes an extra call at once, as after a double click. */
+  void callBeside(Consumer<Buyer> call) {
+    machine.receive(
+        () -> {
+          if (!world.isEnding() && !closed) {
+            extraCalls++;
+            call.accept(buyer);
+          }
+        });
+  }
+
+  /** Waits for a call of its buyer. */
+  <T> void await(CompletionStage<T> call, BiConsumer<T, Throwable> callback) {
+    waiting++;
+    call.whenComplete(
+        world.failOnException(
+            (result, failure) -> {
+              waiting--;
+              callback.accept(result, failure);
+            }));
+  }
+
+  /** Called when a call has ended without a lease. */
+  void callAgain() {
+    world.oneIsIdle();
+    later(pauseNanos(1, 25), nextCall);
+  }
+
+  /** Works under a lease that no {@link Attempt} has asked for. */
+  void workWith(Lease lease, Want want, boolean isFixed) {
+    work(
+        new Attempt.Granted(lease),
+        lease,
+        new Judge.Grant(lease, want, isFixed, machine, name, machine.nanoTime()));
   }
 
   /**
@@ -377,8 +431,7 @@ final class Worker {
       world.judge().refused(name, failure);
     }
     world.judgeRefusal(this);
-    world.oneIsIdle();
-    later(pauseNanos(1, 25), nextCall);
+    callAgain();
   }
 
   /** After a timeout, the client asks the holder of the lock what it waits for. */
@@ -442,9 +495,22 @@ final class Worker {
     boolean mayDowngrade = (kind.isQuorumKind() || kind.isMoving()) && grant.want() == Want.WRITER;
     if (mayDowngrade && random.nextInt(3) == 0) {
       later(hold, () -> downgrade(attempt, grant));
+    } else if (hasReservations() && random.nextInt(3) == 0) {
+      later(hold, () -> turnBack(attempt, grant));
     } else {
       later(hold, () -> giveBack(attempt, grant));
     }
+  }
+
+  /** Turns the lease into a reservation, and then closes it as a try block would. */
+  private void turnBack(Attempt attempt, Judge.Grant grant) {
+    if (closed) {
+      giveBack(attempt, grant);
+      return;
+    }
+    buyer
+        .turnBack(grant.lease(), grant.want())
+        .whenComplete(world.failOnException((done, failure) -> giveBack(attempt, grant)));
   }
 
   private void downgrade(Attempt attempt, Judge.Grant writer) {
@@ -468,11 +534,7 @@ final class Worker {
                     return;
                   }
                   holding--;
-                  work(
-                      new Attempt.Downgraded(lease),
-                      lease,
-                      new Judge.Grant(
-                          lease, Want.READER, false, machine, name, machine.nanoTime()));
+                  workWith(lease, Want.READER, /* isFixed= */ false);
                 }));
   }
 

@@ -51,6 +51,7 @@ final class Hunt {
       case "moving" -> MovePlan.schedule(seed);
       case "trouble" -> Trouble.schedule(seed);
       case "limited" -> Schedule.ofLimitedWaiters(seed);
+      case "reservations" -> Schedule.ofReservations(seed);
       default -> Schedule.of(seed, false);
     };
   }
