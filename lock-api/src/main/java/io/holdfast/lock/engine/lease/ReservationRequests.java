@@ -114,22 +114,29 @@ public final class ReservationRequests {
       }
       CompletionStage<T> sent =
           isQueued ? engine.groupLimiter(mutexCount).send(request) : Stages.invoke(request);
-      sent.whenComplete(
-          (reply, thrown) -> {
-            boolean isLast = thrown == null || engine.now() - expiresAt >= 0;
-            if (isLast || !keepsWaiting.test(Stages.unwrap(thrown))) {
-              Stages.complete(result, reply, thrown);
-            }
-            if (isLast) {
-              pending.end();
-            } else {
-              if (!isQueued) {
-                failAtClose();
-              }
-              long delayNanos = engine.backoff.retryDelay(failures);
-              engine.timers.schedule(Duration.ofNanos(delayNanos), () -> send(failures + 1));
-            }
-          });
+      sent.handle(
+              (reply, thrown) -> {
+                boolean isLast = thrown == null || engine.now() - expiresAt >= 0;
+                if (isLast || !keepsWaiting.test(Stages.unwrap(thrown))) {
+                  Stages.complete(result, reply, thrown);
+                }
+                if (isLast) {
+                  pending.end();
+                } else {
+                  if (!isQueued) {
+                    failAtClose();
+                  }
+                  long delayNanos = engine.backoff.retryDelay(failures);
+                  engine.timers.schedule(Duration.ofNanos(delayNanos), () -> send(failures + 1));
+                }
+                return null;
+              })
+          .exceptionally(
+              error -> { // For example, there was no memory for the timer.
+                result.completeExceptionally(Stages.unwrap(error));
+                pending.end();
+                return null;
+              });
     }
 
     /** Called before the request waits for a timer, because a closed client has none. */

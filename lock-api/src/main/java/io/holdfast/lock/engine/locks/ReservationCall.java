@@ -155,7 +155,7 @@ abstract sealed class ReservationCall implements PendingOperation<Outcome>
     }
     limiter
         .send(() -> isStopped() ? notSent() : engine.invokeWithTimeout(request))
-        .whenComplete(
+        .handle(
             (reply, thrown) -> {
               if (thrown == null) {
                 result.complete(reply);
@@ -169,6 +169,13 @@ abstract sealed class ReservationCall implements PendingOperation<Outcome>
                 stopAfter(thrown);
                 result.complete(null);
               }
+              return null;
+            })
+        .exceptionally(
+            error -> { // For example, there was no memory for the timer.
+              stopAfter(error);
+              result.complete(null);
+              return null;
             });
   }
 
