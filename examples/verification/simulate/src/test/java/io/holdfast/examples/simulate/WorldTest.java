@@ -44,6 +44,11 @@ class WorldTest {
   }
 
   @Test
+  void world_withABurstOfMultiLocksOnARestrictedServer_hasNoViolations() {
+    assertThat(new World(Schedule.ofServerless(499), false).run().violations()).isEmpty();
+  }
+
+  @Test
   void world_withoutRecording_hasSameDigest() {
     Verdict recorded = new World(Schedule.of(7, false), true).run();
 
