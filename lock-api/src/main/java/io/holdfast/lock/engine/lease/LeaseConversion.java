@@ -39,6 +39,9 @@ public final class LeaseConversion {
   /** The first failure of a request. */
   private final AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
 
+  /** Whether all mutexes are reserved. The first failure ends it, while the requests continue. */
+  private final CompletableFuture<Boolean> result = new CompletableFuture<>();
+
   /** Not null if the lease has ended in another way, or if the backend lacks a grant. */
   private volatile @Nullable RuntimeException loss;
 
@@ -77,7 +80,13 @@ public final class LeaseConversion {
       return CompletableFuture.completedStage(false);
     }
     Cleanup.PendingRelease pending = engine.cleanup.expectRelease();
-    return Stages.invoke(this::endAndConvert).whenComplete((any, thrown) -> pending.end());
+    Stages.invoke(this::endAndConvert)
+        .whenComplete(
+            (isReserved, thrown) -> {
+              pending.end();
+              Stages.complete(result, isReserved, thrown);
+            });
+    return result;
   }
 
   private CompletionStage<Boolean> endAndConvert() {
@@ -119,7 +128,9 @@ public final class LeaseConversion {
             (replies, thrown) -> {
               if (thrown != null) {
                 failure.compareAndSet(null, Stages.unwrap(thrown));
-              } else if (lostReply.get() == null) {
+                result.complete(false);
+              } else if (lostReply.get() == null || from > 0) {
+                // No call can resume a later batch, because the first one has not been sent.
                 for (int i = 0; i < replies.size(); i++) {
                   onReply(parts.get(from + i).managedLease(), replies.get(i));
                 }

@@ -76,8 +76,8 @@ final class ReserveCall extends ReservationCall {
   /**
    * Reserves one batch, or stops the call.
    *
-   * @param decided the number of mutexes that were free a moment ago. If one of them is undecided
-   *     now, another call has acquired it since
+   * @param decided the number of mutexes that this call has tried to free. If one of them is
+   *     undecided now, another call uses it
    */
   private CompletionStage<Void> reserve(Batch batch, boolean extendsOthers, int decided) {
     return send(batch, () -> requests.backend.reserve(batch.keys, requests.id, time, extendsOthers))
@@ -101,8 +101,9 @@ final class ReserveCall extends ReservationCall {
   }
 
   /**
-   * Frees a mutex that is only retained or has only dead waiters, and otherwise stops the call. A
-   * fixed lease neither uses nor starts a retention.
+   * Frees a mutex that is only retained or has only dead waiters. A fixed lease neither uses nor
+   * starts a retention. A refusal decides nothing, because the holder may by now be a reservation
+   * of this owner.
    */
   private CompletionStage<Void> acquireAndRelease(String name) {
     LockOptions fixed = options.toBuilder().renewed(false).build();
@@ -115,7 +116,9 @@ final class ReserveCall extends ReservationCall {
               if (how instanceof Outcome.Granted granted) {
                 return ((LeaseHandle) granted.lease()).beginRelease().thenAccept(this::onReleased);
               }
-              stop(how);
+              if (!(how instanceof Outcome.TimedOut)) {
+                stop(how);
+              }
               return DONE;
             });
   }

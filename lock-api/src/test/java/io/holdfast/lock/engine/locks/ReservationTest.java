@@ -22,6 +22,7 @@ import io.holdfast.lock.engine.runtime.CallerListener;
 import io.holdfast.lock.spi.LockBackend;
 import io.holdfast.lock.spi.LockEvents;
 import io.holdfast.lock.spi.LockKind;
+import io.holdfast.lock.spi.ReservationBackend.ReserveReply;
 import io.holdfast.lock.spi.ReservationId;
 import io.holdfast.lock.testkit.InterceptedReservations;
 import io.holdfast.lock.testkit.MemoryBackend;
@@ -163,7 +164,34 @@ class ReservationTest {
     assertThat(calls).allMatch(CompletableFuture::isCompletedExceptionally);
   }
 
+  @Test
+  void reserve_ofALargeLockOnASilentBackend_failsWithinAFewTimeouts() throws Exception {
+    List<String> names = IntStream.range(0, 3_000).mapToObj(i -> "seat:" + i).toList();
+    Lease lease = fixture.client.multiLock(names).acquire();
+    fixture.backend.inject(Fault.DELAYS_REPLY);
+    CompletionStage<?> call = lease.reserveAsync(ANN, TIME);
+
+    fixture.runtime.advance(
+        Duration.ofNanos(
+            2 * LockFactory.of(fixture.client).orElseThrow().engine().replyLimitNanos()));
+
+    assertFails(call, LockUnavailableException.class);
+  }
+
   // ---- waiters and losses
+
+  @Test
+  void tryReserve_ofARetainedLockThatASecondClickReservesFirst_succeeds() {
+    faults.inject(
+        "reserve",
+        0,
+        send -> {
+          reserve();
+          return CompletableFuture.completedStage(new ReserveReply.Undecided(0));
+        });
+
+    assertThat(faulty().lock(NAME).tryReserve(ANN, TIME)).isTrue();
+  }
 
   @Test
   void tryReserve_ofAFreeLockWithAWaiter_leavesItToThatWaiter() {
@@ -242,6 +270,20 @@ class ReservationTest {
         .hasMessageContaining("'" + lost + "'");
 
     assertThat(names).filteredOn(fixture.store::isHeld).containsExactly(lost);
+  }
+
+  @Test
+  void reserve_whoseRetryFindsOneMutexLost_releasesTheOthers() throws Exception {
+    LockOptions retried = LockOptions.builder().retryTime(Duration.ofSeconds(5)).build();
+    Lease lease = faulty().multiLock(List.of("a", "b", "c"), retried).acquire();
+    faults.inject("convert", 0, LOST_REQUEST);
+    CompletionStage<?> call = lease.reserveAsync(ANN, TIME);
+    fixture.store.takeOver("b");
+
+    fixture.runtime.advance(Duration.ofSeconds(1));
+
+    assertThat(List.of("a", "b", "c")).filteredOn(fixture.store::isHeld).containsExactly("b");
+    assertFails(call, LeaseLostException.class);
   }
 
   @Test
