@@ -11,6 +11,9 @@ import java.util.concurrent.CompletionStage;
  * <p>Each method gets at least one mutex, and no more than {@link
  * LockBackend#acquisitionBatchSize()} and {@link LockBackend#renewalBatchSize()} permit. It changes
  * them in one step, and queues nothing. The engine combines such requests for a larger multi-lock.
+ *
+ * <p>In a request to reserve or resume, the wait time of the keys is the time for which the engine
+ * may repeat that request. A backend should let only one of these requests take effect.
  */
 public interface ReservationBackend {
 

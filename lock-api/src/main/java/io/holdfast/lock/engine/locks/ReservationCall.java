@@ -91,7 +91,7 @@ abstract sealed class ReservationCall implements PendingOperation<Outcome>
     this.limiter = engine.groupLimiter(names.size());
     this.retryUntil = engine.now() + options.retryTime().toNanos();
     LeaseKey first =
-        new LeaseKey(names.get(0), engine.newToken(), options.leaseTime(), Duration.ZERO);
+        new LeaseKey(names.get(0), engine.newToken(), options.leaseTime(), options.retryTime());
     List<LeaseKey> keys = names.stream().map(first::withName).toList();
     this.batches = requests.batchesOf(keys).stream().map(Batch::new).toList();
     this.listeners = keys.stream().map(key -> Acquisition.listener(engine, options, key)).toList();

@@ -5,6 +5,9 @@
 --   <token>.1@<id>             extended by another call, so that the first call's release no longer finds its value
 --   <token>.<expiry>@<client>  resumed. The expiry is that of the reservation, in ms of the server's clock. It is
 --                              stored for put-back.lua, because the client does not know it if the reply was lost
+--
+-- A request that succeeds can also leave a receipt, which is the key "<first lock>:receipt:<token>" with the value 1.
+-- The receipt shows that the request has run, although another call may have resumed and released the locks since.
 
 -- The result of a request that has arrived after its deadline, and has changed nothing.
 local TOO_LATE = 4
@@ -18,4 +21,15 @@ end
 local function resumedExpiry(holder, token)
   local stored, expiry = string.match(type(holder) == 'string' and holder or '', '^([^.@]+)%.(%d+)@')
   return stored == token and not reservationOf(holder) and tonumber(expiry) or nil
+end
+
+-- Returns whether a request with this token has succeeded. 'time' is that of its receipt in ms, or 0 if it leaves none.
+local function hasReceipt(lock, token, time)
+  return time ~= '0' and redis.call('EXISTS', lock .. ':receipt:' .. token) == 1
+end
+
+local function leaveReceipt(lock, token, time)
+  if time ~= '0' then
+    redis.call('SET', lock .. ':receipt:' .. token, '1', 'PX', time)
+  end
 end

@@ -14,11 +14,6 @@ for i = 1, #ARGV do
     results[i] = holder and type(holder) ~= 'table' and 1 or 0
   else
     results[i] = holder == ARGV[i] and 1 or 0
-    if holder and results[i] == 0 then
-      -- @include common/reservation.lua: reservationOf
-      local _, id = reservationOf(holder)
-      results[i] = id and id == select(2, reservationOf(ARGV[i])) and 1 or 0 -- An extension changes the token.
-    end
   end
 end
 redis.call('SET', KEYS[1], '', 'PX', 1000)

@@ -1,23 +1,25 @@
 -- Replaces the grants of all mutexes by reservations, or changes no lock. The waiters stay in their queues.
 --
 -- KEYS  as for reserve.lua
--- ARGV  counter and seesSubscribers as for acquire.lua, the time of the reservation in ms, and then for each lock
+-- ARGV  counter and seesSubscribers as for acquire.lua, the time of the reservation in ms, the token and the time of
+--       the receipt (reservation.lua), and then for each lock
 --   value                      that of its grant: see mutex.lua
 --   reservation                its new value: see reservation.lua
 --   wantedToRetain, lastToken  see release.lua
 -- Returns for each lock RELEASED if it has one of its two values, else NOT_OWNER or GONE
 
-local counter, seesSubscribers, time = unpack(ARGV, 1, 3)
+local counter, seesSubscribers, time, token, receiptTime = unpack(ARGV, 1, 5)
 
 -- @include common/clock.lua: serverTime
 -- @include common/mutex.lua: isHolder, isRetained
 -- @include common/mutex-release.lua: allowWrites, isUnreadable, recordLastToken, refuseRecalls, untrackQueue
 -- @include common/queue.lua: lockAt
+-- @include common/reservation.lua: leaveReceipt
 -- @include common/results.lua: GONE, NOT_OWNER, RELEASED
 
 local holders, results, hasAll = {}, {}, true
-for i = 1, (#ARGV - 3) / 4 do
-  local value, reservation = unpack(ARGV, 4 * i, 4 * i + 1)
+for i = 1, (#ARGV - 5) / 4 do
+  local value, reservation = unpack(ARGV, 4 * i + 2, 4 * i + 3)
   local holder = redis.pcall('GET', KEYS[i])
   if isUnreadable(holder) then
     return holder
@@ -31,7 +33,7 @@ if not hasAll then
 end
 
 for i, holder in ipairs(holders) do
-  local reservation, wantedToRetain, lastToken = unpack(ARGV, 4 * i + 1, 4 * i + 3)
+  local reservation, wantedToRetain, lastToken = unpack(ARGV, 4 * i + 3, 4 * i + 5)
   if holder ~= reservation then
     local lock = lockAt(KEYS[i], counter, seesSubscribers)
     allowWrites(lock)
@@ -45,4 +47,5 @@ for i, holder in ipairs(holders) do
     end
   end
 end
+leaveReceipt(KEYS[1], token, receiptTime)
 return results

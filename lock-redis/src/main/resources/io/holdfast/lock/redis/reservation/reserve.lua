@@ -1,25 +1,28 @@
 -- Reserves all mutexes or none. Each must be free without waiters, or be reserved for this id. Queues nothing.
 --
--- KEYS  the locks; if the server requires that, followed by all other keys that the script uses
+-- KEYS  the locks; if the server requires that, followed by all other keys that the script uses; the receipt
 -- ARGV
 --   count          the number of locks
 --   token, id      see reservation.lua
 --   time           the time of the reservation in ms. A reservation that has more time left keeps it
 --   extendsOthers  1 to extend what another call has reserved for this id, else 0
+--   receiptTime    see reservation.lua
 --   deadline       the latest time at which the script may run, in microseconds of the server's clock
 -- Returns {RESERVED, NOT_EXTENDED, TAKEN or TOO_LATE, now}, or {UNDECIDED, now, the position of the first lock that is
 --         retained, or free with waiters, from 0}. acquire.lua knows these cases
 
-local count, token, id, time, extendsOthers, deadline = unpack(ARGV)
+local count, token, id, time, extendsOthers, receiptTime, deadline = unpack(ARGV)
 local TAKEN, RESERVED, NOT_EXTENDED, UNDECIDED = 0, 1, 2, 3
 
 -- @include common/clock.lua: serverTime
 -- @include common/mutex.lua: isRetained
 -- @include common/request.lua: longerOf
--- @include common/reservation.lua: TOO_LATE, reservationOf
+-- @include common/reservation.lua: TOO_LATE, hasReceipt, leaveReceipt, reservationOf
 local now = tonumber(serverTime())
 if now > tonumber(deadline) then
   return {TOO_LATE, now}
+elseif hasReceipt(KEYS[1], token, receiptTime) then
+  return {RESERVED, now}
 end
 
 local holders, undecided = {}, nil
@@ -47,5 +50,8 @@ for i, holder in ipairs(holders) do
   else
     result = NOT_EXTENDED
   end
+end
+if result == RESERVED then
+  leaveReceipt(KEYS[1], token, receiptTime)
 end
 return {result, now}

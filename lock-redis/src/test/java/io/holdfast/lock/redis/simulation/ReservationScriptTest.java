@@ -173,6 +173,42 @@ class ReservationScriptTest extends VirtualServerFixture {
     assertThat(command("GET", KEY)).isEqualTo(next);
   }
 
+  /** Each request of such a call may be a retry that has overtaken the first request. */
+  private DistributedLock lockWithARetryTime() {
+    return client.lock(NAME, LockOptions.builder().retryTime(Duration.ofSeconds(5)).build());
+  }
+
+  @Test
+  void reserveWithARetryTime_thatArrivesAgainBeforeItsDeadline_leavesASoldLockFree() {
+    reserve(lockWithARetryTime());
+    await(resume(elsewhere).releaseAsync());
+
+    sent.forEach(this::command);
+
+    assertThat(command("EXISTS", KEY)).isEqualTo(":0\r\n");
+  }
+
+  @Test
+  void resumeWithARetryTime_thatArrivesAgainBeforeItsDeadline_leavesTheNextReservation() {
+    reserve(elsewhere);
+    await(resume(lockWithARetryTime()).releaseAsync());
+    reserve(elsewhere);
+
+    sent.forEach(this::command);
+
+    assertThat(resume(elsewhere).isHeld()).isTrue();
+  }
+
+  @Test
+  void receipts_expire() {
+    reserve(lockWithARetryTime());
+    await(resume(lockWithARetryTime()).releaseAsync());
+
+    network.advance(Duration.ofSeconds(10));
+
+    assertThat(command("KEYS", "holdfast:{*")).isEqualTo("*0\r\n");
+  }
+
   @Test
   void repeatedResume_doesNotShortenItsLease() {
     reserve(elsewhere);
@@ -204,6 +240,30 @@ class ReservationScriptTest extends VirtualServerFixture {
     network.delay(Duration.ofSeconds(3), Duration.ofSeconds(3));
     network.advance(ONE_WAY.multipliedBy(2));
     network.delay(ONE_WAY, ONE_WAY);
+  }
+
+  @Test
+  void reserve_retriedAfterItsReservationWasUsed_doesNotReserveAgain() {
+    learnTheClock();
+    CompletionStage<Boolean> call = lockWithARetryTime().tryReserveAsync(ANN, TIME);
+    loseReply();
+    await(resume(elsewhere).releaseAsync());
+
+    network.advance(Duration.ofSeconds(5));
+
+    assertThat(await(call)).isTrue();
+    assertThat(command("EXISTS", KEY)).isEqualTo(":0\r\n");
+  }
+
+  @Test
+  void resumeWithARetryTime_succeedsAfterALostReply() {
+    reserve(lock);
+    CompletionStage<Optional<Lease>> call = lockWithARetryTime().tryResumeAsync(ANN);
+    loseReply();
+
+    network.advance(Duration.ofSeconds(5));
+
+    assertThat(await(await(call).orElseThrow().releaseAsync())).isEqualTo(ReleaseResult.RELEASED);
   }
 
   @Test
@@ -273,6 +333,44 @@ class ReservationScriptTest extends VirtualServerFixture {
 
     assertThat(lease.guarantee()).isEqualTo(new Guarantee.Replicas(1));
     assertThat(calls("wait")).isEqualTo(4);
+  }
+
+  @Test
+  void reservation_thatIsResumedBeforeReplicasAreAsked_isConfirmed() {
+    DistributedLock replicated = lockThatAwaitsAReplica();
+    acquireAndRelease(replicated);
+    await(elsewhere.tryResumeAsync(ANN)); // Learns the clock.
+
+    CompletionStage<Boolean> reserved = replicated.tryReserveAsync(ANN, TIME);
+    network.advance(ONE_WAY.dividedBy(2));
+    await(resume(elsewhere).releaseAsync());
+
+    assertThat(await(reserved)).isTrue();
+  }
+
+  @Test
+  void convertedLease_thatIsResumedBeforeReplicasAreAsked_isConfirmed() {
+    Lease lease = acquire(lockThatAwaitsAReplica());
+    await(elsewhere.tryResumeAsync(ANN)); // Learns the clock.
+
+    CompletionStage<Void> converted = lease.reserveAsync(ANN, TIME);
+    network.advance(ONE_WAY.dividedBy(2));
+    await(resume(elsewhere).releaseAsync());
+    network.advance(Duration.ofSeconds(1));
+
+    assertThat(converted.toCompletableFuture()).isCompleted();
+  }
+
+  @Test
+  void reservation_thatTheMasterHasLostBeforeReplicasAreAsked_isNotConfirmed() {
+    DistributedLock replicated = lockThatAwaitsAReplica();
+    acquireAndRelease(replicated);
+
+    CompletionStage<Boolean> reserved = replicated.tryReserveAsync(ANN, TIME);
+    network.advance(ONE_WAY.multipliedBy(3).dividedBy(2));
+    command("FLUSHALL");
+
+    assertUnavailable(reserved);
   }
 
   @Test

@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * Runs the scripts for reservations. reservation.lua describes what they store.
@@ -46,17 +47,28 @@ record RedisReservations(
   private static final int UNDECIDED = 3;
   private static final int TOO_LATE = 4;
 
+  /** Limits the memory that receipts need with a very long retry time. */
+  private static final Duration LONGEST_RETRY = Duration.ofMinutes(10);
+
   @Override
   public CompletionStage<ReserveReply> reserve(
       List<LeaseKey> mutexes, ReservationId id, Duration duration, boolean extendsOthers) {
+    LeaseKey first = mutexes.get(0);
+    Duration receipt = receiptTime(first.waitTime(), grants.areAwaited());
     String[] values = {
-      count(mutexes), mutexes.get(0).token(), id.name(), millis(duration), extendsOthers ? "1" : "0"
+      count(mutexes),
+      first.token(),
+      id.name(),
+      millis(duration),
+      extendsOthers ? "1" : "0",
+      millis(receipt)
     };
-    return runInTime(Scripts.RESERVE, mutexes, values)
+    return runInTime(Scripts.RESERVE, mutexes, keysOf(mutexes, receipt), values)
         .thenCompose(
             answer ->
                 switch (answer.get(0).intValue()) {
-                  case SUCCESS -> replicated(mutexes, id, new ReserveReply.Reserved());
+                  case SUCCESS ->
+                      grants.afterReceipt(first, keys.receipt(first), new ReserveReply.Reserved());
                   case NOT_EXTENDED -> done(new ReserveReply.NotExtended());
                   case UNDECIDED -> done(new ReserveReply.Undecided(answer.get(2).intValue()));
                   default -> done(new ReserveReply.Taken());
@@ -66,16 +78,18 @@ record RedisReservations(
   @Override
   public CompletionStage<List<Resumed>> resume(List<LeaseKey> mutexes, ReservationId id) {
     LeaseKey first = mutexes.get(0);
+    Duration receipt = receiptTime(first.waitTime(), /* isReplicated= */ false);
     String[] values = {
       count(mutexes),
       first.token(),
       id.name(),
       arguments.owner(),
       millis(first.leaseTime()),
-      keys.fencingCounterOf(first.lockName())
+      keys.fencingCounterOf(first.lockName()),
+      millis(receipt)
     };
     long sentAt = time.nanoTime(); // Taken before the request is sent, as for any acquisition.
-    return runInTime(Scripts.RESUME, mutexes, values)
+    return runInTime(Scripts.RESUME, mutexes, keysOf(mutexes, receipt), values)
         .thenCompose(
             answer ->
                 answer.get(0) == SUCCESS
@@ -89,9 +103,11 @@ record RedisReservations(
     String token = mutexes.get(0).token() + '.' + expiry;
     List<LeaseKey> held =
         mutexes.stream()
-            .map(key -> new LeaseKey(key.lockName(), token, key.leaseTime(), key.waitTime()))
+            .map(key -> new LeaseKey(key.lockName(), token, key.leaseTime(), Duration.ZERO))
             .toList();
-    return replicated(held, grant)
+    List<AcquireReply.Granted> each = Collections.nCopies(held.size(), grant);
+    return grants
+        .acknowledged(held, new BatchReply(each, held.size(), /* isRetained= */ false))
         .thenApply(
             all ->
                 IntStream.range(0, held.size())
@@ -111,7 +127,10 @@ record RedisReservations(
   @Override
   public CompletionStage<List<ReleaseReply>> convert(
       List<LeaseKey> held, ReservationId id, Duration duration) {
-    List<String> values = new ArrayList<>(List.of(millis(duration)));
+    LeaseKey first = held.get(0);
+    Duration receipt = receiptTime(Duration.ZERO, grants.areAwaited());
+    List<String> values =
+        new ArrayList<>(List.of(millis(duration), first.token(), millis(receipt)));
     for (LeaseKey grant : held) {
       backend.recalls().onOwnRequest(grant);
       Collections.addAll(
@@ -121,14 +140,14 @@ record RedisReservations(
           grant.turn().retained() ? "1" : "0",
           Long.toString(grant.turn().lastToken()));
     }
-    String[] all = arguments.mutex(held.get(0).lockName(), values.toArray(String[]::new));
+    String[] all = arguments.mutex(first.lockName(), values.toArray(String[]::new));
     return redis
-        .run(Scripts.CONVERT, keys.acquired(held, null), all)
+        .run(Scripts.CONVERT, keysOf(held, receipt), all)
         .thenApply(answer -> answer.stream().map(RedisBackend::releaseReply).toList())
         .thenCompose(
             replies ->
                 replies.stream().allMatch(ReleaseReply.RELEASED::equals)
-                    ? replicated(held, id, replies)
+                    ? grants.afterReceipt(first, keys.receipt(first), replies)
                     : done(replies));
   }
 
@@ -138,18 +157,18 @@ record RedisReservations(
    * Runs a script whose last argument is a deadline, and whose reply begins with result and time.
    */
   private CompletionStage<List<Long>> runInTime(
-      RedisScript script, List<LeaseKey> mutexes, String... values) {
+      RedisScript script, List<LeaseKey> mutexes, String[] scriptKeys, String[] values) {
     LeaseKey first = mutexes.get(0);
     return unanswered
         .send(
             first,
             () -> {
               long now = redis.clock(arguments.slot(first)).latestServerMicros(time.nanoTime());
-              return run(script, mutexes, values, now)
+              return run(script, first, scriptKeys, values, now)
                   .thenCompose(
                       answer ->
                           answer.get(0) == TOO_LATE
-                              ? run(script, mutexes, values, answer.get(1))
+                              ? run(script, first, scriptKeys, values, answer.get(1))
                               : done(answer));
             })
         .whenComplete((answer, failure) -> unanswered.onResult(first, failure))
@@ -157,15 +176,15 @@ record RedisReservations(
   }
 
   private CompletionStage<List<Long>> run(
-      RedisScript script, List<LeaseKey> mutexes, String[] values, long serverMicros) {
+      RedisScript script, LeaseKey first, String[] scriptKeys, String[] values, long serverMicros) {
     String[] all = Arrays.copyOf(values, values.length + 1);
     all[values.length] = Long.toString(serverMicros + backend.requestTimeout().toNanos() / 1_000);
     long sentAt = time.nanoTime();
     return redis
-        .run(script, keys.acquired(mutexes, null), all)
+        .run(script, scriptKeys, all)
         .thenApply(
             answer -> {
-              backend.checkClock(mutexes.get(0), sentAt, answer.get(1));
+              backend.checkClock(first, sentAt, answer.get(1));
               return answer;
             });
   }
@@ -178,21 +197,28 @@ record RedisReservations(
     return answer;
   }
 
-  // ---- replicas
+  // ---- receipts
 
-  /** Returns the reply after the replicas that grants wait for have the reservation. */
-  private <T> CompletionStage<T> replicated(List<LeaseKey> requests, ReservationId id, T reply) {
-    return grants.areAwaited()
-        ? replicated(requests.stream().map(id::keyOf).toList(), new AcquireReply.Granted(0, 0))
-            .thenApply(all -> reply)
-        : done(reply);
+  /**
+   * Returns for how long a request needs a receipt, or zero. A receipt outlasts the deadline of the
+   * last retry, and the wait for replicas.
+   *
+   * @param isReplicated whether replicas have to acknowledge the receipt
+   */
+  private Duration receiptTime(Duration retryTime, boolean isReplicated) {
+    if (retryTime.isZero() && !isReplicated) {
+      return Duration.ZERO;
+    }
+    Duration retries = retryTime.compareTo(LONGEST_RETRY) < 0 ? retryTime : LONGEST_RETRY;
+    return retries.plus(backend.requestTimeout().multipliedBy(2)).plusSeconds(1);
   }
 
-  private CompletionStage<BatchReply> replicated(List<LeaseKey> held, AcquireReply.Granted grant) {
-    return grants.acknowledged(
-        held,
-        new BatchReply(
-            Collections.nCopies(held.size(), grant), held.size(), /* isRetained= */ false));
+  private String[] keysOf(List<LeaseKey> mutexes, Duration receiptTime) {
+    String[] locks = keys.acquired(mutexes, null);
+    return receiptTime.isZero()
+        ? locks
+        : Stream.concat(Stream.of(locks), Stream.of(keys.receipt(mutexes.get(0))))
+            .toArray(String[]::new);
   }
 
   private static <T> CompletionStage<T> done(T reply) {

@@ -74,15 +74,22 @@ public final class ReplicaAcknowledger implements AutoCloseable {
    * @param grant the grant of the master
    */
   CompletionStage<AcquireReply> acknowledged(LeaseKey key, AcquireReply.Granted grant) {
+    return acknowledged(key, keys.lock(key), arguments.holder(key))
+        .thenApply(replicas -> grant.withGuarantee(new Guarantee.Replicas(replicas)));
+  }
+
+  /**
+   * Does the same for a request that has stored the value under a key in the slot of its lock.
+   * Completes with the number of replicas.
+   */
+  CompletionStage<Integer> acknowledged(LeaseKey key, String storedAt, String value) {
     return masters
         .of(keys.lock(key))
-        .thenCompose(master -> queueOf(master).confirm(new PendingGrant(key)).done())
-        .handle(
-            (replicas, failure) -> {
-              if (failure != null) {
-                throw new CompletionException(afterGrant(Stages.unwrap(failure)));
-              }
-              return grant.withGuarantee(new Guarantee.Replicas(replicas));
+        .thenCompose(
+            master -> queueOf(master).confirm(new PendingGrant(key, storedAt, value)).done())
+        .exceptionally(
+            failure -> {
+              throw new CompletionException(afterGrant(Stages.unwrap(failure)));
             });
   }
 
@@ -117,9 +124,10 @@ public final class ReplicaAcknowledger implements AutoCloseable {
   }
 
   /** A grant that waits for replicas; completes with the number that have it. */
-  private record PendingGrant(LeaseKey key, CompletableFuture<Integer> done) {
-    PendingGrant(LeaseKey key) {
-      this(key, new CompletableFuture<>());
+  private record PendingGrant(
+      LeaseKey key, String storedAt, String value, CompletableFuture<Integer> done) {
+    PendingGrant(LeaseKey key, String storedAt, String value) {
+      this(key, storedAt, value, new CompletableFuture<>());
     }
 
     void complete(@Nullable BatchResult result, @Nullable Throwable failure) {
@@ -245,8 +253,8 @@ public final class ReplicaAcknowledger implements AutoCloseable {
       List<String> values = new ArrayList<>();
       lockKeys.add(keys.replicationMark(part.get(0).key()));
       for (PendingGrant grant : part) {
-        lockKeys.add(keys.lock(grant.key()));
-        values.add(arguments.holder(grant.key()));
+        lockKeys.add(grant.storedAt());
+        values.add(grant.value());
       }
       return master
           .run(Scripts.STILL_HELD, lockKeys.toArray(String[]::new), values.toArray(String[]::new))

@@ -61,6 +61,14 @@ final class ReplicatedGrants implements AutoCloseable {
         .thenApply(grants -> new BatchReply(grants, reply.free(), reply.isRetained()));
   }
 
+  /** Returns the reply after replicas have acknowledged a receipt: see reservation.lua. */
+  <T> CompletionStage<T> afterReceipt(LeaseKey request, String receipt, T reply) {
+    ReplicaAcknowledger acknowledger = replicas;
+    return acknowledger == null
+        ? CompletableFuture.completedStage(reply)
+        : acknowledger.acknowledged(request, receipt, "1").thenApply(count -> reply);
+  }
+
   /** Returns a listener that delays each grant which arrives as a message in the same way. */
   GrantListener acknowledged(LeaseKey key, GrantListener listener) {
     ReplicaAcknowledger acknowledger = replicas;
