@@ -31,7 +31,8 @@ public interface ReservationBackend {
 
     /**
      * A mutex may only be retained, or have only dead waiters, which {@link LockBackend#acquire}
-     * finds out. Nothing was changed.
+     * finds out. Or its holder is {@linkplain ReservationId#marked marked} for this ID. Nothing was
+     * changed.
      *
      * @param position the position of the first such mutex in the request
      */

@@ -59,6 +59,20 @@ public record ReservationId(String name) {
   }
 
   /**
+   * Returns the key for an acquisition that only frees a mutex for this reservation, so that other
+   * calls for this reservation do not take it for a rival. Its token is {@code <token>.<name>}.
+   */
+  public LeaseKey marked(LeaseKey key) {
+    return new LeaseKey(
+        key.lockName(),
+        key.kind(),
+        key.token() + '.' + name,
+        key.leaseTime(),
+        key.waitTime(),
+        key.turn());
+  }
+
+  /**
    * Returns the key of the reservation that a request with the given key creates. {@link
    * LockBackend#release} frees that reservation, unless another call has extended it. The token of
    * the result is {@code <random token>@<name>}.

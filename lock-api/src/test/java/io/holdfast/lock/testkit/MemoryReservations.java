@@ -63,7 +63,7 @@ record MemoryReservations(MemoryBackend backend, MemoryBackend.Store store)
       store.recalls.forget(key);
       set(id.keyOf(key), endsAt);
     } else if (!holderOf(present).equals(id.name())) {
-      return store.recalls.isRetained(key)
+      return store.recalls.isRetained(key) || present.key().token().endsWith('.' + id.name())
           ? new ReserveReply.Undecided(0)
           : new ReserveReply.Taken();
     } else if (present.key().equals(id.keyOf(key))) {

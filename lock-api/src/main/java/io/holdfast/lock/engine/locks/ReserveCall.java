@@ -1,9 +1,11 @@
 package io.holdfast.lock.engine.locks;
 
 import io.holdfast.lock.LockOptions;
+import io.holdfast.lock.LockType;
 import io.holdfast.lock.ReleaseResult;
 import io.holdfast.lock.engine.lease.Acquisition;
 import io.holdfast.lock.engine.lease.LeaseHandle;
+import io.holdfast.lock.engine.lease.NamedLock;
 import io.holdfast.lock.engine.lease.NamedLocks;
 import io.holdfast.lock.engine.lease.Outcome;
 import io.holdfast.lock.engine.lease.OwnerThread;
@@ -37,6 +39,9 @@ final class ReserveCall extends ReservationCall {
   /** The most batches that are sent one by one, so that of two overlapping calls one succeeds. */
   private static final int MAX_ONE_BY_ONE = 8;
 
+  /** Bounds the wait for a mutex that other calls keep undecided. */
+  private static final int MAX_PAUSES = 4;
+
   private static final CompletionStage<Void> DONE = CompletableFuture.completedStage(null);
 
   private final Duration time;
@@ -56,12 +61,12 @@ final class ReserveCall extends ReservationCall {
   @Override
   CompletionStage<?> sendRequests() {
     if (batches.size() == 1) {
-      return reserve(batches.get(0), /* extendsOthers= */ true, 0);
+      return reserve(batches.get(0), /* extendsOthers= */ true);
     }
     int oneByOne = batches.size() <= MAX_ONE_BY_ONE ? batches.size() : 1;
     CompletionStage<Void> first = DONE;
     for (Batch batch : batches.subList(0, oneByOne)) {
-      first = first.thenCompose(done -> reserve(batch, /* extendsOthers= */ false, 0));
+      first = first.thenCompose(done -> reserve(batch, /* extendsOthers= */ false));
     }
     List<Batch> others = batches.subList(oneByOne, batches.size());
     return first
@@ -70,16 +75,21 @@ final class ReserveCall extends ReservationCall {
   }
 
   private CompletionStage<Void> reserveAll(List<Batch> some, boolean extendsOthers) {
-    return Stages.allOf(some.stream().map(batch -> reserve(batch, extendsOthers, 0)));
+    return Stages.allOf(some.stream().map(batch -> reserve(batch, extendsOthers)));
+  }
+
+  private CompletionStage<Void> reserve(Batch batch, boolean extendsOthers) {
+    return reserve(batch, extendsOthers, /* decided= */ 0, /* pauses= */ 0);
   }
 
   /**
    * Reserves one batch, or stops the call.
    *
-   * @param decided the number of mutexes that this call has tried to free. If one of them is
-   *     undecided now, another call uses it
+   * @param decided the number of mutexes that this call has tried to free. If one of them is still
+   *     undecided, another call is busy with it. That may be a second click, so this call pauses
    */
-  private CompletionStage<Void> reserve(Batch batch, boolean extendsOthers, int decided) {
+  private CompletionStage<Void> reserve(
+      Batch batch, boolean extendsOthers, int decided, int pauses) {
     return send(batch, () -> requests.backend.reserve(batch.keys, requests.id, time, extendsOthers))
         .thenCompose(
             reply -> {
@@ -92,12 +102,25 @@ final class ReserveCall extends ReservationCall {
                   && mutex.position() >= decided
                   && !isStopped()) {
                 return acquireAndRelease(batch.keys.get(mutex.position()).lockName())
-                    .thenCompose(done -> reserve(batch, extendsOthers, mutex.position() + 1));
+                    .thenCompose(
+                        done -> reserve(batch, extendsOthers, mutex.position() + 1, pauses));
+              } else if (reply instanceof ReserveReply.Undecided
+                  && pauses < MAX_PAUSES
+                  && !isStopped()) {
+                return pause(pauses)
+                    .thenCompose(done -> reserve(batch, extendsOthers, 0, pauses + 1));
               } else if (reply != null) {
                 stop(Outcome.TimedOut.withoutReply());
               }
               return DONE;
             });
+  }
+
+  private CompletionStage<Void> pause(int earlierPauses) {
+    CompletableFuture<Void> over = new CompletableFuture<>();
+    Duration delay = Duration.ofNanos(engine.backoff.retryDelay(earlierPauses));
+    engine.timers.schedule(delay, () -> over.complete(null));
+    return over;
   }
 
   /**
@@ -107,7 +130,8 @@ final class ReserveCall extends ReservationCall {
    */
   private CompletionStage<Void> acquireAndRelease(String name) {
     LockOptions fixed = options.toBuilder().renewed(false).build();
-    LeaseKey key = Acquisition.newKey(engine, name, LockKind.MUTEX, fixed, Duration.ZERO);
+    LeaseKey key =
+        requests.id.marked(Acquisition.newKey(engine, name, LockKind.MUTEX, fixed, Duration.ZERO));
     return locks
         .acquire(key, fixed, null, OwnerThread.idOf(caller), null)
         .outcome()
@@ -116,11 +140,19 @@ final class ReserveCall extends ReservationCall {
               if (how instanceof Outcome.Granted granted) {
                 return ((LeaseHandle) granted.lease()).beginRelease().thenAccept(this::onReleased);
               }
-              if (!(how instanceof Outcome.TimedOut)) {
+              if (!(how instanceof Outcome.TimedOut) || isHeldByLocalRival(name)) {
                 stop(how);
               }
               return DONE;
             });
+  }
+
+  /** Such a mutex can stay undecided, because this client refuses the call without a request. */
+  private boolean isHeldByLocalRival(String name) {
+    NamedLock lock = locks.find(LockType.MUTEX, name);
+    return lock != null
+        && lock.grants().stream()
+            .anyMatch(grant -> !grant.key().token().endsWith(requests.id.name()));
   }
 
   /** Without that release, the next request would take this client for another holder. */

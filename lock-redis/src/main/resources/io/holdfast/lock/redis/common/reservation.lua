@@ -5,6 +5,7 @@
 --   <token>.1@<id>             extended by another call, so that the first call's release no longer finds its value
 --   <token>.<expiry>@<client>  resumed. The expiry is that of the reservation, in ms of the server's clock. It is
 --                              stored for put-back.lua, because the client does not know it if the reply was lost
+--   <token>.<id>@<client>      acquired for a moment by a call that frees the mutex for this id
 --
 -- A request that succeeds can also leave a receipt, which is the key "<first lock>:receipt:<token>" with the value 1.
 -- The receipt shows that the request has run, although another call may have resumed and released the locks since.

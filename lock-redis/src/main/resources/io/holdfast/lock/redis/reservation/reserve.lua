@@ -9,7 +9,7 @@
 --   receiptTime    see reservation.lua
 --   deadline       the latest time at which the script may run, in microseconds of the server's clock
 -- Returns {RESERVED, NOT_EXTENDED, TAKEN or TOO_LATE, now}, or {UNDECIDED, now, the position of the first lock that is
---         retained, or free with waiters, from 0}. acquire.lua knows these cases
+--         retained, free with waiters, or being freed for this id, from 0}. acquire.lua knows the first two cases
 
 local count, token, id, time, extendsOthers, receiptTime, deadline = unpack(ARGV)
 local TAKEN, RESERVED, NOT_EXTENDED, UNDECIDED = 0, 1, 2, 3
@@ -28,7 +28,8 @@ end
 local holders, undecided = {}, nil
 for i = 1, tonumber(count) do
   local holder = redis.call('GET', KEYS[i])
-  if isRetained(holder) or not holder and redis.call('EXISTS', KEYS[i] .. ':queue') == 1 then
+  local isMarked = holder and string.find(holder, '.' .. id .. '@', 1, true)
+  if isMarked or isRetained(holder) or not holder and redis.call('EXISTS', KEYS[i] .. ':queue') == 1 then
     undecided = undecided or i - 1
   elseif holder and select(2, reservationOf(holder)) ~= id then
     return {TAKEN, now}

@@ -141,6 +141,34 @@ class ReservationScriptTest extends VirtualServerFixture {
     reserve(client.multiLock(names));
   }
 
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10})
+  void doubleClick_onARetainedLock_succeedsTwice(int delay) {
+    LockOptions retained = LockOptions.builder().retain(Duration.ofMinutes(1)).build();
+    acquireAndRelease(connect().lock(NAME, retained));
+    learnTheClock();
+    await(elsewhere.tryResumeAsync(ANN)); // Learns the clock.
+
+    CompletionStage<Boolean> first = lock.tryReserveAsync(ANN, TIME);
+    network.advance(ONE_WAY.multipliedBy(delay));
+    CompletionStage<Boolean> second = elsewhere.tryReserveAsync(ANN, TIME);
+    network.advance(Duration.ofSeconds(1));
+
+    assertThat(List.of(await(first), await(second))).containsOnly(true);
+  }
+
+  @Test
+  void retainedLockThatThisClientUses_isRefusedWithoutAPause() {
+    Lease lease =
+        acquire(client.lock(NAME, LockOptions.builder().retain(Duration.ofMinutes(1)).build()));
+
+    CompletionStage<Boolean> call = lock.tryReserveAsync(ANN, TIME);
+    network.advance(ONE_WAY.multipliedBy(10));
+
+    assertThat(call.toCompletableFuture()).isCompletedWithValue(false);
+    assertThat(lease.isHeld()).isTrue();
+  }
+
   @Test
   void reserve_ofARetainedLock_keepsLaterTokensAboveItsOwn() {
     DistributedLock retained =
