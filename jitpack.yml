@@ -2,6 +2,6 @@
 # JitPack publishes under a different group, and is reported to drop exclusions from Gradle metadata.
 # Import Spring Boot's BOM with enforcedPlatform(...) to keep Boot's versions of Lettuce and Netty.
 jdk:
-  - openjdk17
+  - openjdk25
 install:
   - ./mvnw -B install -Dmaven.test.skip -pl bom,lock-api/kotlin,lock-spring-boot-starter -am

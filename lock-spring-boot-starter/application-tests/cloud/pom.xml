@@ -17,7 +17,7 @@
 
   <properties>
     <!-- The real refresh scope, which creates its beans after all singletons. -->
-    <spring-cloud-context.version>5.0.0</spring-cloud-context.version>
+    <spring-cloud-context.version>5.1.1</spring-cloud-context.version>
   </properties>
 
   <dependencies>

@@ -50,7 +50,7 @@ if [ "$classes" -nt "$0" ] &&
 elif [ -t 1 ] && { has_room "${classes%/*}" && starts -Xshare:on; } >/dev/null 2>&1; then
   set -- -XX:ArchiveClassesAtExit="$classes" "$@"
 elif ! starts >&2; then
-  echo "holdfast: Cannot start $java. It needs Java 17 or newer; check JAVA_HOME and HOLDFAST_JAVA_OPTIONS." >&2
+  echo "holdfast: Cannot start $java. It needs Java 25 or newer; check JAVA_HOME and HOLDFAST_JAVA_OPTIONS." >&2
   exit 70
 fi
 

@@ -70,24 +70,13 @@ class ManyWaitersTest {
     assertThat(holder.state()).isEqualTo(LeaseState.RELEASED);
   }
 
-  /** Generates no tests before Java 21, which introduced virtual threads. */
   @TestFactory
   Stream<DynamicTest> waitersOnVirtualThreads_useFewPlatformThreads_andAreAllGranted() {
-    return Stream.of(Executors.class.getMethods())
-        .filter(method -> method.getName().equals("newVirtualThreadPerTaskExecutor"))
-        .flatMap(
-            method ->
-                Stream.of(lock, retained)
-                    .map(
-                        one ->
-                            DynamicTest.dynamicTest(
-                                one.name() + " lock, virtual threads",
-                                () -> acquireOnVirtualThreads(one, method))));
+    return Stream.of(lock, retained).map(one -> DynamicTest.dynamicTest(one.name() + " lock, virtual threads", () -> acquireOnVirtualThreads(one)));
   }
 
-  private void acquireOnVirtualThreads(DistributedLock contended, Method virtualThreads)
-      throws Exception {
-    ExecutorService executor = (ExecutorService) virtualThreads.invoke(null);
+  private void acquireOnVirtualThreads(DistributedLock contended) throws Exception {
+    ExecutorService executor = Executors.newVirtualThreadPerTaskExecutor();
     Lease holder = contended.acquire();
     CountDownLatch started = new CountDownLatch(WAITERS);
     threads.resetPeakThreadCount();

@@ -21,17 +21,11 @@ import java.util.stream.Stream;
  */
 record Program(List<String> words, Map<String, String> environment) {
 
-  /** ENOENT, which Java reports only in the message. Java 17 and 25 word it differently. */
+  /** ENOENT, which Java reports only in the message. */
   private static final Pattern NO_SUCH_FILE = Pattern.compile("error(=2,|: 2 )");
 
   private static final Pattern SHEBANG = Pattern.compile("#![ \\t]*([!-~]+\\r?)[ \\t\\n]");
   private static final int LONGEST_SHEBANG = 256;
-
-  /** Earlier versions start each child with SIGQUIT blocked (JDK-8234262). */
-  private static final int JAVA_THAT_UNBLOCKS_QUIT = 20;
-
-  private static final List<String> UNBLOCK_QUIT =
-      List.of("/usr/bin/env", "--default-signal=QUIT", "--");
 
   String name() {
     return words.get(0);
@@ -43,9 +37,9 @@ record Program(List<String> words, Map<String, String> environment) {
    * @param variables are added to its environment
    * @throws CommandException if it cannot be started
    */
-  Process start(Map<String, String> variables) throws InterruptedException {
+  Process start(Map<String, String> variables) {
     file().ifPresent(this::requireInterpreter);
-    ProcessBuilder builder = new ProcessBuilder(commandLine()).inheritIO();
+    ProcessBuilder builder = new ProcessBuilder(words).inheritIO();
     restore(builder.environment());
     builder.environment().putAll(variables);
     try {
@@ -75,16 +69,6 @@ record Program(List<String> words, Map<String, String> environment) {
             ofThisJvm.put(name, value);
           }
         });
-  }
-
-  private List<String> commandLine() throws InterruptedException {
-    // env would take a name with "=" for a variable, and report a missing program as its own error.
-    boolean isThroughEnv =
-        Runtime.version().feature() < JAVA_THAT_UNBLOCKS_QUIT
-            && !name().contains("=")
-            && exists()
-            && canUnblockQuit();
-    return isThroughEnv ? Stream.concat(UNBLOCK_QUIT.stream(), words.stream()).toList() : words;
   }
 
   /** Returns whether an executable file has its name. */
@@ -117,17 +101,6 @@ record Program(List<String> words, Map<String, String> environment) {
                   ? name() + " has Windows line ends (CRLF), so its interpreter is not found"
                   : "%s needs the interpreter %s, which is not found"
                       .formatted(name(), shebang.group(1))));
-    }
-  }
-
-  /** Only the env of GNU coreutils 8.31 and later can. Without a program it lists the variables. */
-  private static boolean canUnblockQuit() throws InterruptedException {
-    ProcessBuilder trial = new ProcessBuilder(UNBLOCK_QUIT);
-    trial.environment().clear();
-    try {
-      return trial.redirectError(ProcessBuilder.Redirect.DISCARD).start().waitFor() == 0;
-    } catch (IOException e) {
-      return false;
     }
   }
 }

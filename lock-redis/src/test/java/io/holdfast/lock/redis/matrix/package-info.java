@@ -5,7 +5,7 @@
  * <p>A situation is a test in a subclass of {@code MatrixFixture}. It gets its clients from {@code
  * settings()}, and so runs once for each {@code Way}. This module has two ways: a URI, and the
  * application's own Lettuce client. The starter's module {@code application-tests/failover} runs
- * the same classes with Spring's settings for Lettuce and Jedis, and {@code failover-boot32} does
+ * the same classes with Spring's settings for Lettuce and Jedis, and {@code failover-oldest} does
  * that on the oldest Spring Boot.
  *
  * <p>{@code MasterDiscoveryIT} always runs in all ways. The other classes do so with {@code -Pall},

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import redis.clients.jedis.DefaultJedisClientConfig;
 import redis.clients.jedis.HostAndPort;
 import redis.clients.jedis.JedisClientConfig;
-import redis.clients.jedis.JedisSentineled;
+import redis.clients.jedis.RedisSentinelClient;
 
 /** Lettuce and Jedis find the primary through embedded Sentinels, also after a failover. */
 @Tag("slow")
@@ -23,7 +23,7 @@ class SentinelClientsIT {
   @Test
   void primary_crashes_bothClientsContinueWriting() {
     try (Topology topology = Topology.sentinel(1);
-        JedisSentineled jedis = jedis(topology);
+        RedisSentinelClient jedis = jedis(topology);
         RedisClient lettuce = RedisClient.create(topology.sentinelUri())) {
       topology.sentinels().forEach(sentinel -> TiltMode.shorten(sentinel.port()));
       RedisCommands<String, String> commands = lettuce.connect().sync();
@@ -42,12 +42,11 @@ class SentinelClientsIT {
     }
   }
 
-  private static JedisSentineled jedis(Topology topology) {
+  private static RedisSentinelClient jedis(Topology topology) {
     Set<HostAndPort> sentinels =
         topology.sentinels().stream()
             .map(sentinel -> new HostAndPort("127.0.0.1", sentinel.port()))
             .collect(Collectors.toSet());
-    JedisClientConfig defaults = DefaultJedisClientConfig.builder().build();
-    return new JedisSentineled(topology.masterName(), defaults, sentinels, defaults);
+    return RedisSentinelClient.builder().masterName(topology.masterName()).sentinels(sentinels).build();
   }
 }

@@ -14,9 +14,6 @@ final class ReleaseAccess {
 
   private static final String OWN_SWITCH = "management.endpoint.locks.access";
 
-  private static final String RESOLVER =
-      "org.springframework.boot.actuate.endpoint.EndpointAccessResolver";
-
   private final BeanFactory beans;
   private final Environment environment;
 
@@ -27,18 +24,8 @@ final class ReleaseAccess {
 
   boolean isOpen() {
     return "unrestricted".equalsIgnoreCase(environment.getProperty(OWN_SWITCH, "").strip())
-        && (!OptionalClasses.isPresent(RESOLVER) || Resolvers.permitAll(beans));
-  }
-
-  /** Loaded only with Spring Boot 3.4 or later. */
-  private static final class Resolvers {
-
-    private Resolvers() {}
-
-    static boolean permitAll(BeanFactory beans) {
-      return beans.getBeanProvider(EndpointAccessResolver.class).stream()
-          .map(resolver -> resolver.accessFor(LocksEndpoint.ID, Access.READ_ONLY))
-          .anyMatch(Access.UNRESTRICTED::equals);
-    }
+        && beans.getBeanProvider(EndpointAccessResolver.class).stream()
+.map(resolver -> resolver.accessFor(LocksEndpoint.ID, Access.READ_ONLY))
+.anyMatch(Access.UNRESTRICTED::equals);
   }
 }

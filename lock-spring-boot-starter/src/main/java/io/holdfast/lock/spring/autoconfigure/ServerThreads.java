@@ -26,10 +26,6 @@ record ServerThreads(int max, boolean includesVirtual) {
 
   private static final int UNDERTOW_WORKERS_PER_IO_THREAD = 8;
 
-  /** Null before Java 21. */
-  private static final @Nullable Method IS_VIRTUAL =
-      ClassUtils.getMethodIfAvailable(Thread.class, "isVirtual");
-
   /**
    * Asks the server. If the server does not tell, uses its properties, and then its default.
    *
@@ -52,9 +48,7 @@ record ServerThreads(int max, boolean includesVirtual) {
 
   /** Returns whether a request on that thread keeps another request waiting. */
   boolean limits(Thread thread) {
-    return includesVirtual
-        || IS_VIRTUAL == null
-        || Boolean.FALSE.equals(ReflectionUtils.invokeMethod(IS_VIRTUAL, thread));
+    return includesVirtual || !thread.isVirtual();
   }
 
   private static @Nullable Object sizeOf(@Nullable Object executor) {

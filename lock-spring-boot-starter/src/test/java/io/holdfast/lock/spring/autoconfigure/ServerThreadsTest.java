@@ -134,16 +134,9 @@ class ServerThreadsTest {
     assertThat(ofTomcat(Runnable::run)).isEqualTo(200);
   }
 
-  /** Generates no test before Java 21, which introduced virtual threads. */
-  @TestFactory
-  Stream<DynamicTest> virtualThread_countsOnlyIfTheServerLimitsIt() {
-    return Stream.of(Thread.class.getMethods())
-        .filter(method -> method.getName().equals("startVirtualThread"))
-        .map(start -> DynamicTest.dynamicTest("virtual thread", () -> checkVirtualThread(start)));
-  }
-
-  private static void checkVirtualThread(Method start) throws ReflectiveOperationException {
-    Thread virtual = (Thread) start.invoke(null, (Runnable) () -> {});
+  @Test
+  void virtualThread_countsOnlyIfTheServerLimitsIt() {
+    Thread virtual = Thread.ofVirtual().unstarted(() -> {});
 
     assertThat(new ServerThreads(200, false).limits(virtual)).isFalse();
     assertThat(new ServerThreads(200, true).limits(virtual)).isTrue();

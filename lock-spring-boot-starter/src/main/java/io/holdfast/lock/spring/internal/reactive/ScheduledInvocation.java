@@ -69,21 +69,6 @@ final class ScheduledInvocation extends ReflectiveMethodInvocation {
     }
   }
 
-  /** Wraps undeclared exceptions like the subclass that Spring 6.1 uses for class proxies. */
-  @Override
-  public @Nullable Object proceed() throws Throwable {
-    try {
-      return super.proceed();
-    } catch (Exception e) {
-      boolean isUnchanged =
-          e instanceof RuntimeException
-              || original.getClass() == ReflectiveMethodInvocation.class
-              || ReflectionUtils.declaresException(method, e.getClass())
-              || KotlinDetector.isKotlinType(method.getDeclaringClass());
-      throw isUnchanged ? e : new UndeclaredThrowableException(e);
-    }
-  }
-
   /** Shares the attributes with the advice outside the lock, as a clone does. */
   @Override
   public @Nullable Object getUserAttribute(String key) {

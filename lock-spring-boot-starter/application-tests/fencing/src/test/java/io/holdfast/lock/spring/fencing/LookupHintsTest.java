@@ -94,10 +94,9 @@ class LookupHintsTest {
     // native image, where conditions are evaluated on the scheduler.
     Set<String> exempt =
         Set.of("adapt", "writeAsynchronously", "finalize", "determineTargetScheduler");
-    // Java 17 has no virtual threads, and this module has neither Jetty nor Undertow.
+    // This module has neither Jetty nor Undertow.
     Set<String> absent =
         Set.of(
-            "isVirtual",
             "getThreadPool",
             "getUndertow",
             "getWorker",

@@ -28,7 +28,6 @@ import org.springframework.scheduling.annotation.EnableAsync;
 @Tag("ci")
 class WholeApplicationTest extends LockFixture {
 
-  private static final int FIRST_WITH_VIRTUAL_THREADS = 21;
 
   private static ConfigurableApplicationContext application;
 
@@ -110,13 +109,6 @@ class WholeApplicationTest extends LockFixture {
     CompletableFuture<Thread> thread = new CompletableFuture<>();
 
     assertThat(application.getBean(Worker.class).isFreeInside(thread).join()).isFalse();
-    assertThat(isVirtual(thread.join()))
-        .isEqualTo(Runtime.version().feature() >= FIRST_WITH_VIRTUAL_THREADS);
-  }
-
-  /** Uses reflection, because Java 17 has no such method. */
-  private static boolean isVirtual(Thread thread) throws ReflectiveOperationException {
-    return Runtime.version().feature() >= FIRST_WITH_VIRTUAL_THREADS
-        && (boolean) Thread.class.getMethod("isVirtual").invoke(thread);
+    assertThat(thread.join().isVirtual()).isTrue();
   }
 }

@@ -11,9 +11,9 @@
     <relativePath>../pom.xml</relativePath>
   </parent>
 
-  <artifactId>lock-spring-tests-boot32</artifactId>
-  <name>Holdfast Lock Spring Tests on Boot 3.2</name>
-  <description>Some of the core tests on the class path of an application of Spring Boot 3.2.</description>
+  <artifactId>lock-spring-tests-oldest-boot</artifactId>
+  <name>Holdfast Lock Spring Tests on the oldest Boot</name>
+  <description>Some of the core tests on the class path of an application of the oldest Spring Boot.</description>
 
   <properties>
     <!-- One test for each way in which the starter uses Spring. The profile "all" runs the others too. -->
@@ -22,11 +22,11 @@
       LocksEndpointTest, RestartTest, CancelledTransactionTest, StartupMistakesTest, SwitchTest, UnchangedBeansTest
     </rerun.tests>
     <boot.version>${boot.oldest.version}</boot.version>
-    <lettuce.version>${lettuce.oldest.version}</lettuce.version>
-    <jedis.version>5.0.2</jedis.version>
-    <logback.version>1.4.11</logback.version>
-    <micrometer.version>1.12.0</micrometer.version>
-    <reactor.version>3.6.0</reactor.version>
+    <lettuce.version>6.5.5.RELEASE</lettuce.version>
+    <jedis.version>5.2.0</jedis.version>
+    <logback.version>1.5.18</logback.version>
+    <micrometer.version>1.15.0</micrometer.version>
+    <reactor.version>3.7.6</reactor.version>
     <shedlock.version>${shedlock.oldest.version}</shedlock.version>
   </properties>
 
@@ -34,7 +34,13 @@
     <profile>
       <id>all</id>
       <properties>
-        <rerun.tests>${version-dependent.tests}</rerun.tests>
+        <!-- The core tests that depend on the version of Spring or Lettuce. -->
+        <rerun.tests>
+          AwaitReplicasTest, ClusterTest, ConnectionFactoryTest, DeploymentChoiceTest, LockClientSourceTest, SentinelTest, SslBundleTest,
+          ConditionContextTest, CurrentJobTest, DistributedJobTest, JobRecognitionTest, JobSetupTest, JobTimingTest,
+          EarlyEventTest, FatalErrorTest, LockedMethodTest, LocksEndpointTest, RestartTest, ShutdownTest,
+          CancelledTransactionTest, SelfCallTest, StartupMistakesTest, SwitchTest, UnchangedBeansTest
+        </rerun.tests>
       </properties>
     </profile>
   </profiles>

@@ -11,26 +11,26 @@
     <relativePath>../pom.xml</relativePath>
   </parent>
 
-  <artifactId>lock-spring-tests-failover-boot32</artifactId>
-  <name>Holdfast Lock Spring Tests of failovers on Boot 3.2</name>
-  <description>The failover matrix on the class path of an application of Spring Boot 3.2.</description>
+  <artifactId>lock-spring-tests-failover-oldest-boot</artifactId>
+  <name>Holdfast Lock Spring Tests of failovers on the oldest Boot</name>
+  <description>The failover matrix on the class path of an application of the oldest Spring Boot.</description>
 
   <properties>
     <rerun.module>lock-redis</rerun.module>
     <rerun.tests>none</rerun.tests>
     <boot.version>${boot.oldest.version}</boot.version>
-    <lettuce.version>${lettuce.oldest.version}</lettuce.version>
-    <jedis.version>5.0.2</jedis.version>
-    <logback.version>1.4.11</logback.version>
-    <micrometer.version>1.12.0</micrometer.version>
-    <reactor.version>3.6.0</reactor.version>
+    <lettuce.version>6.5.5.RELEASE</lettuce.version>
+    <jedis.version>5.2.0</jedis.version>
+    <logback.version>1.5.18</logback.version>
+    <micrometer.version>1.15.0</micrometer.version>
+    <reactor.version>3.7.6</reactor.version>
     <shedlock.version>${shedlock.oldest.version}</shedlock.version>
   </properties>
 
   <dependencyManagement>
     <dependencies>
       <dependency>
-        <!-- The matrix needs parameterized classes, which the JUnit of Spring Boot 3.2 lacks. -->
+        <!-- The matrix needs parameterized classes, which the JUnit of that Spring Boot lacks. -->
         <groupId>org.junit</groupId>
         <artifactId>junit-bom</artifactId>
         <version>${junit.version}</version>

@@ -11,9 +11,9 @@
     <relativePath>../pom.xml</relativePath>
   </parent>
 
-  <artifactId>lock-spring-tests-fencing-boot32</artifactId>
-  <name>Holdfast Lock Spring Tests of fenced methods on Boot 3.2</name>
-  <description>Fenced methods on the class path of an application of Spring Boot 3.2.</description>
+  <artifactId>lock-spring-tests-fencing-oldest-boot</artifactId>
+  <name>Holdfast Lock Spring Tests of fenced methods on the oldest Boot</name>
+  <description>Fenced methods on the class path of an application of the oldest Spring Boot.</description>
 
   <properties>
     <rerun.module>lock-spring-tests-fencing</rerun.module>
@@ -24,19 +24,18 @@
     </rerun.tests>
     <rerun.integration-tests>PostgresMistakesIT</rerun.integration-tests>
     <boot.version>${boot.oldest.version}</boot.version>
-    <lettuce.version>${lettuce.oldest.version}</lettuce.version>
-    <jedis.version>5.0.2</jedis.version>
-    <logback.version>1.4.11</logback.version>
-    <micrometer.version>1.12.0</micrometer.version>
-    <reactor.version>3.6.0</reactor.version>
-    <mybatis-spring.version>3.0.3</mybatis-spring.version>
+    <lettuce.version>6.5.5.RELEASE</lettuce.version>
+    <jedis.version>5.2.0</jedis.version>
+    <logback.version>1.5.18</logback.version>
+    <micrometer.version>1.15.0</micrometer.version>
+    <reactor.version>3.7.6</reactor.version>
+    <mybatis-spring.version>3.0.5</mybatis-spring.version>
   </properties>
 
   <profiles>
     <profile>
       <id>all</id>
       <properties>
-        <!-- PostgresFencedTransactionIT needs a method of Spring 6.1.2. -->
         <rerun.integration-tests>MySqlFencedTransactionIT, MySqlMistakesIT, PostgresMistakesIT, PostgresFreshEntitiesIT</rerun.integration-tests>
       </properties>
     </profile>
