@@ -54,14 +54,13 @@ final class AsyncScope<T> {
   private void released(Lease lease, @Nullable T value, @Nullable Throwable failure) {
     lease
         .releaseAsync()
-        .thenAccept(
-            released -> {
-              Throwable cause = failure != null ? failure : LeaseScope.lossOf(lease, released);
-              if (cause == null) {
-                result.complete(value);
-              } else {
-                result.completeExceptionally(cause);
-              }
-            });
+        .thenAccept(released -> {
+          Throwable cause = failure != null ? failure : LeaseScope.lossOf(lease, released);
+          if (cause == null) {
+            result.complete(value);
+          } else {
+            result.completeExceptionally(cause);
+          }
+        });
   }
 }

@@ -47,20 +47,18 @@ final class FairnessChecker {
    */
   List<String> violations(Duration notice) {
     List<String> found = new ArrayList<>();
-    served.forEach(
-        (lockName, acquisitions) -> {
-          QueuedAcquisition longest = null;
-          for (GrantedAcquisition acquisition : acquisitions.descendingMap().values()) {
-            if (longest != null && acquisition.requestedAt() - longest.since() > notice.toNanos()) {
-              found.add(
-                  "%s: %s overtook %s".formatted(lockName, acquisition, longest.acquisition()));
-            }
-            long since = queuedSince(lockName, acquisition);
-            if (longest == null || since < longest.since()) {
-              longest = new QueuedAcquisition(acquisition, since);
-            }
-          }
-        });
+    served.forEach((lockName, acquisitions) -> {
+      QueuedAcquisition longest = null;
+      for (GrantedAcquisition acquisition : acquisitions.descendingMap().values()) {
+        if (longest != null && acquisition.requestedAt() - longest.since() > notice.toNanos()) {
+          found.add("%s: %s overtook %s".formatted(lockName, acquisition, longest.acquisition()));
+        }
+        long since = queuedSince(lockName, acquisition);
+        if (longest == null || since < longest.since()) {
+          longest = new QueuedAcquisition(acquisition, since);
+        }
+      }
+    });
     return found;
   }
 

@@ -71,11 +71,10 @@ public abstract class InProcessBackend implements LockBackend {
     LockId lock = LockId.of(kind, lockName);
     boolean isAnyKind = lock.type() != LockType.READ_WRITE;
     return inspect(lock)
-        .thenApply(
-            report ->
-                report.holders().stream()
-                    .filter(holder -> isAnyKind || holder.exclusive() == kind.isExclusive())
-                    .anyMatch(holder -> !holder.retained()));
+        .thenApply(report ->
+            report.holders().stream()
+                .filter(holder -> isAnyKind || holder.exclusive() == kind.isExclusive())
+                .anyMatch(holder -> !holder.retained()));
   }
 
   @Override

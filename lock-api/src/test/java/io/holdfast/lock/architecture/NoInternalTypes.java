@@ -61,10 +61,9 @@ final class NoInternalTypes extends ArchCondition<JavaClass> {
   private static void report(String signature, Stream<JavaClass> named, ConditionEvents events) {
     named
         .filter(INTERNAL)
-        .forEach(
-            type ->
-                events.add(
-                    SimpleConditionEvent.violated(type, signature + " names " + type.getName())));
+        .forEach(type ->
+            events.add(
+                SimpleConditionEvent.violated(type, signature + " names " + type.getName())));
   }
 
   private static boolean isAccessible(JavaClass type) {

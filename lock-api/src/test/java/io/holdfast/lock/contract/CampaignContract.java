@@ -104,12 +104,11 @@ public abstract class CampaignContract extends ContractKit {
     election(client()).campaign(second);
 
     await()
-        .until(
-            () -> {
-              // The first candidate may be elected again before the second one is queued.
-              first.terms.forEach(Lease::release);
-              return !second.terms.isEmpty();
-            });
+        .until(() -> {
+          // The first candidate may be elected again before the second one is queued.
+          first.terms.forEach(Lease::release);
+          return !second.terms.isEmpty();
+        });
 
     assertThat(awaitTerm(second, 1).fencingToken()).isGreaterThan(term.fencingToken());
   }
@@ -136,12 +135,11 @@ public abstract class CampaignContract extends ContractKit {
       election(client()).campaign(second);
 
       await()
-          .until(
-              () -> {
-                // The first candidate may be elected again before the second one is queued.
-                stepDown(leader);
-                return !second.terms.isEmpty();
-              });
+          .until(() -> {
+            // The first candidate may be elected again before the second one is queued.
+            stepDown(leader);
+            return !second.terms.isEmpty();
+          });
 
       assertThat(wasStillHeld).isCompletedWithValue(true);
     }
@@ -170,11 +168,10 @@ public abstract class CampaignContract extends ContractKit {
     try (ExpectedErrors errors = ExpectedErrors.with(name)) {
       Candidacy candidacy =
           election(client())
-              .campaign(
-                  term -> {
-                    recorder.elected(term);
-                    throw new AssertionError("thrown by the candidate");
-                  });
+              .campaign(term -> {
+                recorder.elected(term);
+                throw new AssertionError("thrown by the candidate");
+              });
 
       errors.await(2, "A callback of a candidate");
       assertThat(recorder.terms.get(0).isHeld()).isFalse();

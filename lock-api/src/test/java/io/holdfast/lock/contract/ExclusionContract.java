@@ -54,13 +54,12 @@ public abstract class ExclusionContract extends ContractKit {
       DistributedLock lock = lock(client(), name, LONG_WAIT);
       for (int t = 0; t < 4; t++) {
         workers.add(
-            threads.submit(
-                () -> {
-                  for (int i = 0; i < 25; i++) {
-                    lock.withLease(lease -> counter[0]++);
-                  }
-                  return null;
-                }));
+            threads.submit(() -> {
+              for (int i = 0; i < 25; i++) {
+                lock.withLease(lease -> counter[0]++);
+              }
+              return null;
+            }));
       }
     }
     for (Future<?> worker : workers) {

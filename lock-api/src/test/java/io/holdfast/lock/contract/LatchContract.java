@@ -102,11 +102,10 @@ public abstract class LatchContract extends ContractKit {
     DistributedLatch latch = latchOfAnotherClient(1);
     AtomicReference<Thread> waiting = new AtomicReference<>();
     Future<Boolean> waiter =
-        threads.submit(
-            () -> {
-              waiting.set(Thread.currentThread());
-              return latch.await(LONG);
-            });
+        threads.submit(() -> {
+          waiting.set(Thread.currentThread());
+          return latch.await(LONG);
+        });
     await().until(() -> isParked(waiting.get()));
 
     waiting.get().interrupt();

@@ -181,13 +181,11 @@ public abstract class LeaseContract extends ContractKit {
   void withLease_actionThrows_releasesAndRethrows() throws Exception {
     DistributedLock lock = lockOfAnotherClient();
 
-    assertThatThrownBy(
-            () ->
-                lock.withLease(
-                    lease -> {
-                      deleteLock(name);
-                      throw new IllegalStateException("the body's own");
-                    }))
+    assertThatThrownBy(() ->
+            lock.withLease(lease -> {
+              deleteLock(name);
+              throw new IllegalStateException("the body's own");
+            }))
         .isInstanceOf(IllegalStateException.class)
         .hasMessage("the body's own")
         .hasNoSuppressedExceptions();
@@ -200,23 +198,19 @@ public abstract class LeaseContract extends ContractKit {
     DistributedLock lock = lock(client(), name, options);
     AtomicBoolean ended = new AtomicBoolean();
 
-    assertThatThrownBy(
-            () ->
-                lock.withLease(
-                    lease -> {
-                      loseLock(lease);
-                      ended.set(true);
-                    }))
+    assertThatThrownBy(() ->
+            lock.withLease(lease -> {
+              loseLock(lease);
+              ended.set(true);
+            }))
         .isInstanceOfSatisfying(
             LeaseLostException.class, lost -> assertThat(lost.reason()).isEqualTo(LossReason.GONE));
     assertThat(ended).isTrue();
-    assertThatThrownBy(
-            () ->
-                lock.callWithLease(
-                    lease -> {
-                      loseLock(lease);
-                      return "result";
-                    }))
+    assertThatThrownBy(() ->
+            lock.callWithLease(lease -> {
+              loseLock(lease);
+              return "result";
+            }))
         .isInstanceOf(LeaseLostException.class);
   }
 
@@ -244,16 +238,15 @@ public abstract class LeaseContract extends ContractKit {
     DistributedLock lock = lock(client(), name, options);
     CountDownLatch acquired = new CountDownLatch(1);
     Future<Boolean> holder =
-        threads.submit(
-            () -> {
-              try (Lease lease = lock.acquire()) {
-                acquired.countDown();
-                new CountDownLatch(1).await();
-                return lease.isHeld();
-              } catch (InterruptedException e) {
-                return true;
-              }
-            });
+        threads.submit(() -> {
+          try (Lease lease = lock.acquire()) {
+            acquired.countDown();
+            new CountDownLatch(1).await();
+            return lease.isHeld();
+          } catch (InterruptedException e) {
+            return true;
+          }
+        });
     assertThat(acquired.await(20, SECONDS)).isTrue();
 
     deleteLock(name);

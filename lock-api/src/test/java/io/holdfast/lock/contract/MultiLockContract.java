@@ -226,13 +226,12 @@ public abstract class MultiLockContract extends ContractKit {
       DistributedLock lock = client().multiLock(order, LONG_WAIT);
       for (int t = 0; t < 2; t++) {
         workers.add(
-            threads.submit(
-                () -> {
-                  for (int i = 0; i < 25; i++) {
-                    lock.withLease(lease -> counter[0]++);
-                  }
-                  return null;
-                }));
+            threads.submit(() -> {
+              for (int i = 0; i < 25; i++) {
+                lock.withLease(lease -> counter[0]++);
+              }
+              return null;
+            }));
       }
     }
 

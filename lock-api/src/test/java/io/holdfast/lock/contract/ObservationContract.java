@@ -44,11 +44,10 @@ public abstract class ObservationContract extends ContractKit {
 
     Lease term = CampaignContract.awaitTerm(candidate, 1);
     assertThat(election.leader())
-        .hasValueSatisfying(
-            leader -> {
-              assertThat(leader.term()).isEqualTo(term.fencingToken());
-              assertThat(leader.owner()).isNotBlank();
-            });
+        .hasValueSatisfying(leader -> {
+          assertThat(leader.term()).isEqualTo(term.fencingToken());
+          assertThat(leader.owner()).isNotBlank();
+        });
   }
 
   @Test
@@ -112,11 +111,10 @@ public abstract class ObservationContract extends ContractKit {
     try (ExpectedErrors errors = ExpectedErrors.with(name);
         Observation observation =
             election(client())
-                .observe(
-                    leader -> {
-                      observed.add(leader);
-                      throw new AssertionError("thrown by the observer");
-                    })) {
+                .observe(leader -> {
+                  observed.add(leader);
+                  throw new AssertionError("thrown by the observer");
+                })) {
       assertThat(observation).isNotNull();
       await().until(() -> lastObservedTerm() == 0);
       election(client()).campaign(candidate);

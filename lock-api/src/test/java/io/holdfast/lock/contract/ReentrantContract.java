@@ -49,18 +49,17 @@ public abstract class ReentrantContract extends ContractKit {
 
     for (int t = 0; t < 4; t++) {
       workers.add(
-          threads.submit(
-              () -> {
-                for (int i = 0; i < 20; i++) {
-                  lock.lock();
-                  try {
-                    seen.add(inside.incrementAndGet());
-                    inside.decrementAndGet();
-                  } finally {
-                    lock.unlock();
-                  }
-                }
-              }));
+          threads.submit(() -> {
+            for (int i = 0; i < 20; i++) {
+              lock.lock();
+              try {
+                seen.add(inside.incrementAndGet());
+                inside.decrementAndGet();
+              } finally {
+                lock.unlock();
+              }
+            }
+          }));
     }
     for (Future<?> worker : workers) {
       worker.get();

@@ -148,13 +148,12 @@ public abstract class UnorderedReadWriteContract extends ContractKit {
     for (int i = 0; i < 4; i++) {
       DistributedLock read = readWriteLockOfAnotherClient().readLock();
       readers.add(
-          threads.submit(
-              () -> {
-                while (!stopped.get()) {
-                  read.withLease(Lease::ensureHeld);
-                }
-                return null;
-              }));
+          threads.submit(() -> {
+            while (!stopped.get()) {
+              read.withLease(Lease::ensureHeld);
+            }
+            return null;
+          }));
     }
     DistributedLock write = readWriteLockOfAnotherClient().writeLock();
 
@@ -177,17 +176,15 @@ public abstract class UnorderedReadWriteContract extends ContractKit {
     for (int i = 0; i < 3; i++) {
       DistributedLock write = readWriteLockOfAnotherClient().writeLock();
       writers.add(
-          threads.submit(
-              () -> {
-                while (!stopped.get()) {
-                  write.withLease(
-                      lease -> {
-                        value[0]++;
-                        written.incrementAndGet();
-                      });
-                }
-                return null;
-              }));
+          threads.submit(() -> {
+            while (!stopped.get()) {
+              write.withLease(lease -> {
+                value[0]++;
+                written.incrementAndGet();
+              });
+            }
+            return null;
+          }));
     }
     DistributedLock read = readWriteLockOfAnotherClient().readLock();
 

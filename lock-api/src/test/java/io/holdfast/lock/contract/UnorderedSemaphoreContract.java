@@ -55,19 +55,17 @@ public abstract class UnorderedSemaphoreContract extends SemaphoreKit {
       for (int t = 0; t < 3; t++) {
         int permits = 1 + t;
         workers.add(
-            threads.submit(
-                () -> {
-                  for (int i = 0; i < 15; i++) {
-                    semaphore
-                        .permits(permits)
-                        .withLease(
-                            lease -> {
-                              maxHeld.accumulateAndGet(held.addAndGet(permits), Math::max);
-                              held.addAndGet(-permits);
-                            });
-                  }
-                  return null;
-                }));
+            threads.submit(() -> {
+              for (int i = 0; i < 15; i++) {
+                semaphore
+                    .permits(permits)
+                    .withLease(lease -> {
+                      maxHeld.accumulateAndGet(held.addAndGet(permits), Math::max);
+                      held.addAndGet(-permits);
+                    });
+              }
+              return null;
+            }));
       }
     }
 

@@ -160,12 +160,11 @@ public abstract class WaitLimitContractTest {
         .hasSize(MAX_WAITERS)
         .allMatch(call -> call.join() == ReleaseResult.RELEASED);
     assertThat(byDone.get(true))
-        .allSatisfy(
-            call ->
-                assertThatThrownBy(call::join)
-                    .cause()
-                    .isInstanceOf(LockTimeoutException.class)
-                    .hasMessageContaining("its limit is 4"));
+        .allSatisfy(call ->
+            assertThatThrownBy(call::join)
+                .cause()
+                .isInstanceOf(LockTimeoutException.class)
+                .hasMessageContaining("its limit is 4"));
   }
 
   @ParameterizedTest
@@ -206,22 +205,20 @@ public abstract class WaitLimitContractTest {
     Lease held = kind.block(other, name);
     Lock view = kind.of(limited, name).asLock();
 
-    withoutFreePlaces(
-        () -> {
-          Future<?> waiter =
-              threads.submit(
-                  () -> {
-                    view.lock();
-                    try {
-                      assertThat(held.isHeld()).isFalse();
-                    } finally {
-                      view.unlock();
-                    }
-                  });
-          await().until(() -> waitersFor(name) == 1);
-          held.release();
-          waiter.get();
-        });
+    withoutFreePlaces(() -> {
+      Future<?> waiter =
+          threads.submit(() -> {
+            view.lock();
+            try {
+              assertThat(held.isHeld()).isFalse();
+            } finally {
+              view.unlock();
+            }
+          });
+      await().until(() -> waitersFor(name) == 1);
+      held.release();
+      waiter.get();
+    });
   }
 
   @Test
@@ -261,51 +258,46 @@ public abstract class WaitLimitContractTest {
     LeaderElection.Candidacy first = lead(other, firstLeads);
     firstLeads.get();
 
-    withoutFreePlaces(
-        () -> {
-          LeaderElection.Candidacy second = lead(limited, secondLeads);
-          await().until(() -> waitersFor(name) == 1);
-          first.resign();
-          secondLeads.get();
-          second.resign();
-        });
+    withoutFreePlaces(() -> {
+      LeaderElection.Candidacy second = lead(limited, secondLeads);
+      await().until(() -> waitersFor(name) == 1);
+      first.resign();
+      secondLeads.get();
+      second.resign();
+    });
   }
 
   private LeaderElection.Candidacy lead(LockClient client, CompletableFuture<Void> leads) {
     return client
         .election(name, OPTIONS)
-        .lead(
-            term -> {
-              leads.complete(null);
-              new CompletableFuture<Void>().get();
-            });
+        .lead(term -> {
+          leads.complete(null);
+          new CompletableFuture<Void>().get();
+        });
   }
 
   /** For deployments that retain locks: a test that the subclass calls. */
   protected final void assertRetainedLockIsRecalled() throws Exception {
     LockOptions retained = OPTIONS.toBuilder().retain(Duration.ofMinutes(10)).build();
-    withoutFreePlaces(
-        () -> {
-          other.lock(name, retained).acquire().release();
-          assertThat(other.admin().retainedLocks()).contains(name);
+    withoutFreePlaces(() -> {
+      other.lock(name, retained).acquire().release();
+      assertThat(other.admin().retainedLocks()).contains(name);
 
-          limited.lock(name, OPTIONS).acquire().release();
-        });
+      limited.lock(name, OPTIONS).acquire().release();
+    });
   }
 
   /** For deployments that have latches: a test that the subclass calls. */
   protected final void assertLatchIsAwaited() throws Exception {
-    withoutFreePlaces(
-        () -> {
-          Future<Boolean> waiter =
-              threads.submit(() -> limited.latch(name, 1).await(Duration.ofMinutes(2)));
-          await()
-              .until(
-                  () ->
-                      other.admin().list(name, 10).locks().stream()
-                          .anyMatch(lock -> lock.type() == LockType.LATCH));
-          other.latch(name, 1).countDown("only");
-          assertThat(waiter.get()).isTrue();
-        });
+    withoutFreePlaces(() -> {
+      Future<Boolean> waiter =
+          threads.submit(() -> limited.latch(name, 1).await(Duration.ofMinutes(2)));
+      await()
+          .until(() ->
+              other.admin().list(name, 10).locks().stream()
+                  .anyMatch(lock -> lock.type() == LockType.LATCH));
+      other.latch(name, 1).countDown("only");
+      assertThat(waiter.get()).isTrue();
+    });
   }
 }

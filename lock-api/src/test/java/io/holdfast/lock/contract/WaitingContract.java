@@ -95,11 +95,10 @@ public abstract class WaitingContract extends ContractKit {
     Lease lease = lockOfAnotherClient().acquire();
     AtomicReference<Thread> waiting = new AtomicReference<>();
     Future<Lease> waiter =
-        threads.submit(
-            () -> {
-              waiting.set(Thread.currentThread());
-              return lock.acquire();
-            });
+        threads.submit(() -> {
+          waiting.set(Thread.currentThread());
+          return lock.acquire();
+        });
     await().until(() -> isParked(waiting.get()));
 
     waiting.get().interrupt();

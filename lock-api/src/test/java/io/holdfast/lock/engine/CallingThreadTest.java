@@ -90,12 +90,11 @@ class CallingThreadTest {
     Lease lease = acquireAsync();
     CompletableFuture<Boolean> interrupted = new CompletableFuture<>();
     Thread closing =
-        new Thread(
-            () -> {
-              EngineFixture.acquiredBy(Thread.currentThread(), lease);
-              client.close();
-              interrupted.complete(Thread.interrupted() && backend.lastRelease().reply().isDone());
-            });
+        new Thread(() -> {
+          EngineFixture.acquiredBy(Thread.currentThread(), lease);
+          client.close();
+          interrupted.complete(Thread.interrupted() && backend.lastRelease().reply().isDone());
+        });
     closing.start();
     await().until(() -> !backend.releases.isEmpty());
 
@@ -114,11 +113,10 @@ class CallingThreadTest {
                 new MemoryBackend(new MemoryBackend.Store(time.time())).patient(), brief, time)) {
       DistributedLock lock = locks.lock("job");
 
-      lock.withLease(
-          lease ->
-              assertThatThrownBy(lock::acquire)
-                  .isInstanceOf(LockTimeoutException.class)
-                  .hasMessageContaining("The holder is this thread itself"));
+      lock.withLease(lease ->
+          assertThatThrownBy(lock::acquire)
+              .isInstanceOf(LockTimeoutException.class)
+              .hasMessageContaining("The holder is this thread itself"));
     }
   }
 

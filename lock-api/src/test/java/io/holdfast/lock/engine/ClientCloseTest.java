@@ -76,11 +76,10 @@ class ClientCloseTest {
     client.lock("job").acquireAsync();
     CountDownLatch closed = new CountDownLatch(1);
     Thread closing =
-        new Thread(
-            () -> {
-              client.close();
-              closed.countDown();
-            });
+        new Thread(() -> {
+          client.close();
+          closed.countDown();
+        });
 
     // Stays within the request timeout of the backend, so only the reply can end the wait.
     closing.start();
@@ -149,15 +148,14 @@ class ClientCloseTest {
   void close_withAFailedRelease_retriesItBeforeClosingTheBackend() {
     Lease lease = acquire();
     CompletableFuture<Void> failedRelease =
-        CompletableFuture.runAsync(
-            () -> {
-              org.awaitility.Awaitility.await().until(() -> !backend.releases.isEmpty());
-              backend
-                  .releases
-                  .get(0)
-                  .reply()
-                  .completeExceptionally(BackendException.transientFailure("refused", null));
-            });
+        CompletableFuture.runAsync(() -> {
+          org.awaitility.Awaitility.await().until(() -> !backend.releases.isEmpty());
+          backend
+              .releases
+              .get(0)
+              .reply()
+              .completeExceptionally(BackendException.transientFailure("refused", null));
+        });
 
     client.close();
 
@@ -211,10 +209,9 @@ class ClientCloseTest {
           if (method.getName().equals("acquire")) {
             closing.get().start();
             await()
-                .until(
-                    () ->
-                        closing.get().getState() == Thread.State.TIMED_WAITING
-                            || !closing.get().isAlive());
+                .until(() ->
+                    closing.get().getState() == Thread.State.TIMED_WAITING
+                        || !closing.get().isAlive());
           }
           return method.invoke(memory, arguments);
         };

@@ -77,13 +77,12 @@ class FullMemoryTest {
 
     private static boolean isCalledByTimerQueue() {
       return StackWalker.getInstance()
-          .walk(
-              frames ->
-                  frames
-                      .skip(3)
-                      .limit(3)
-                      .filter(frame -> !frame.getMethodName().equals("nanoTime"))
-                      .findFirst())
+          .walk(frames ->
+              frames
+                  .skip(3)
+                  .limit(3)
+                  .filter(frame -> !frame.getMethodName().equals("nanoTime"))
+                  .findFirst())
           .filter(frame -> frame.getClassName().contains("TimerQueue"))
           .isPresent();
     }
@@ -132,57 +131,54 @@ class FullMemoryTest {
 
   @Test
   void lease_isStillRenewed() {
-    tryEveryUse(
-        use -> {
-          Run run = new Run();
-          Lease lease =
-              run.virtual.granted(run.client.lock("job").acquireAsync().toCompletableFuture());
+    tryEveryUse(use -> {
+      Run run = new Run();
+      Lease lease =
+          run.virtual.granted(run.client.lock("job").acquireAsync().toCompletableFuture());
 
-          boolean hasFailed = run.fails(use, Duration.ofSeconds(11));
-          run.virtual.advance(Duration.ofSeconds(60));
+      boolean hasFailed = run.fails(use, Duration.ofSeconds(11));
+      run.virtual.advance(Duration.ofSeconds(60));
 
-          assertThat(lease.isHeld()).as("after use %s", use).isTrue();
-          return hasFailed;
-        });
+      assertThat(lease.isHeld()).as("after use %s", use).isTrue();
+      return hasFailed;
+    });
   }
 
   @Test
   void waitForSeveralLocks_stillEnds() {
     LockOptions options = LockOptions.builder().waitTime(Duration.ofSeconds(2)).build();
-    tryEveryUse(
-        use -> {
-          Run run = new Run();
-          run.virtual.granted(run.other.lock("job").acquireAsync().toCompletableFuture());
-          CompletableFuture<Lease> both =
-              run.client
-                  .multiLock(List.of("free", "job"), options)
-                  .acquireAsync()
-                  .toCompletableFuture();
+    tryEveryUse(use -> {
+      Run run = new Run();
+      run.virtual.granted(run.other.lock("job").acquireAsync().toCompletableFuture());
+      CompletableFuture<Lease> both =
+          run.client
+              .multiLock(List.of("free", "job"), options)
+              .acquireAsync()
+              .toCompletableFuture();
 
-          boolean hasFailed = run.fails(use, Duration.ofSeconds(3));
+      boolean hasFailed = run.fails(use, Duration.ofSeconds(3));
 
-          assertThat(both).as("after use %s", use).isCompletedExceptionally();
-          return hasFailed;
-        });
+      assertThat(both).as("after use %s", use).isCompletedExceptionally();
+      return hasFailed;
+    });
   }
 
   @Test
   void laterWait_stillEnds_ifTheHolderNeverAnswers() {
     LockOptions options = LockOptions.builder().waitTime(Duration.ofSeconds(2)).build();
-    tryEveryUse(
-        use -> {
-          Run run = new Run();
-          run.virtual.granted(run.other.lock("job").acquireAsync().toCompletableFuture());
-          LockClient client = DefaultLockClient.create(withoutAnswers(run.store), options, run);
-          client.lock("job").acquireAsync();
-          boolean hasFailed = run.fails(use, Duration.ofSeconds(3));
+    tryEveryUse(use -> {
+      Run run = new Run();
+      run.virtual.granted(run.other.lock("job").acquireAsync().toCompletableFuture());
+      LockClient client = DefaultLockClient.create(withoutAnswers(run.store), options, run);
+      client.lock("job").acquireAsync();
+      boolean hasFailed = run.fails(use, Duration.ofSeconds(3));
 
-          CompletableFuture<Lease> later = client.lock("job").acquireAsync().toCompletableFuture();
-          run.virtual.advance(Duration.ofSeconds(3));
+      CompletableFuture<Lease> later = client.lock("job").acquireAsync().toCompletableFuture();
+      run.virtual.advance(Duration.ofSeconds(3));
 
-          assertThat(later).as("after use %s", use).isCompletedExceptionally();
-          return hasFailed;
-        });
+      assertThat(later).as("after use %s", use).isCompletedExceptionally();
+      return hasFailed;
+    });
   }
 
   /** Returns a backend whose questions about the holder of a lock get no answer. */
@@ -201,183 +197,171 @@ class FullMemoryTest {
   @Test
   void waits_stillEnd() {
     LockOptions options = LockOptions.builder().waitTime(Duration.ofSeconds(2)).build();
-    tryEveryUse(
-        use -> {
-          Run run = new Run();
-          run.virtual.granted(run.other.lock("job").acquireAsync().toCompletableFuture());
-          List<CompletableFuture<Throwable>> failures = new ArrayList<>();
-          for (int i = 0; i < 3; i++) {
-            failures.add(
-                run.client
-                    .lock("job", options)
-                    .acquireAsync()
-                    .handle((lease, failure) -> failure)
-                    .toCompletableFuture());
-            run.virtual.advance(Duration.ofMillis(10));
-          }
+    tryEveryUse(use -> {
+      Run run = new Run();
+      run.virtual.granted(run.other.lock("job").acquireAsync().toCompletableFuture());
+      List<CompletableFuture<Throwable>> failures = new ArrayList<>();
+      for (int i = 0; i < 3; i++) {
+        failures.add(
+            run.client
+                .lock("job", options)
+                .acquireAsync()
+                .handle((lease, failure) -> failure)
+                .toCompletableFuture());
+        run.virtual.advance(Duration.ofMillis(10));
+      }
 
-          boolean hasFailed = run.fails(use, Duration.ofSeconds(3));
+      boolean hasFailed = run.fails(use, Duration.ofSeconds(3));
 
-          assertThat(failures)
-              .as("after use %s", use)
-              .allMatch(failure -> failure.getNow(null) instanceof LockException);
-          return hasFailed;
-        });
+      assertThat(failures)
+          .as("after use %s", use)
+          .allMatch(failure -> failure.getNow(null) instanceof LockException);
+      return hasFailed;
+    });
   }
 
   @Test
   void loss_isStillReported() {
     LockOptions options = LockOptions.builder().maxHold(Duration.ofSeconds(11)).build();
-    tryEveryUse(
-        use -> {
-          Run run = new Run();
-          Lease lease =
-              run.virtual.granted(
-                  run.client.lock("job", options).acquireAsync().toCompletableFuture());
-          CompletableFuture<?> ended = lease.ended().toCompletableFuture();
+    tryEveryUse(use -> {
+      Run run = new Run();
+      Lease lease =
+          run.virtual.granted(run.client.lock("job", options).acquireAsync().toCompletableFuture());
+      CompletableFuture<?> ended = lease.ended().toCompletableFuture();
 
-          boolean hasFailed = run.fails(use, Duration.ofSeconds(12));
+      boolean hasFailed = run.fails(use, Duration.ofSeconds(12));
 
-          assertThat(ended).as("after use %s", use).isCompleted();
-          return hasFailed;
-        });
+      assertThat(ended).as("after use %s", use).isCompleted();
+      return hasFailed;
+    });
   }
 
   @Test
   void observer_stillSeesTheNextLeader() {
-    tryEveryUse(
-        use -> {
-          Run run = new Run();
-          run.othersBackend.notifies(false);
-          List<Optional<Leader>> seen = new ArrayList<>();
-          run.client.election("job").observe(seen::add);
-          Candidacy first = run.other.election("job").campaign(lease -> {});
+    tryEveryUse(use -> {
+      Run run = new Run();
+      run.othersBackend.notifies(false);
+      List<Optional<Leader>> seen = new ArrayList<>();
+      run.client.election("job").observe(seen::add);
+      Candidacy first = run.other.election("job").campaign(lease -> {});
 
-          boolean hasFailed = run.fails(use, Duration.ofSeconds(3));
-          first.resign();
-          run.virtual.advance(Duration.ofSeconds(3));
+      boolean hasFailed = run.fails(use, Duration.ofSeconds(3));
+      first.resign();
+      run.virtual.advance(Duration.ofSeconds(3));
 
-          assertThat(seen)
-              .as("after use %s", use)
-              .map(Optional::isPresent)
-              .containsExactly(false, true, false);
-          return hasFailed;
-        });
+      assertThat(seen)
+          .as("after use %s", use)
+          .map(Optional::isPresent)
+          .containsExactly(false, true, false);
+      return hasFailed;
+    });
   }
 
   @Test
   void acquisitionThatThrows_leavesNoLockHeld() {
-    tryEveryUse(
-        use -> {
-          Run run = new Run();
-          Lease first =
-              run.virtual.granted(run.client.lock("job").acquireAsync().toCompletableFuture());
+    tryEveryUse(use -> {
+      Run run = new Run();
+      Lease first =
+          run.virtual.granted(run.client.lock("job").acquireAsync().toCompletableFuture());
 
-          boolean hasFailed =
-              run.fails(
-                  use, () -> run.client.lock("job").acquireAsync().thenAccept(Lease::releaseAsync));
-          first.releaseAsync();
-          run.virtual.advance(Duration.ofSeconds(60));
+      boolean hasFailed =
+          run.fails(
+              use, () -> run.client.lock("job").acquireAsync().thenAccept(Lease::releaseAsync));
+      first.releaseAsync();
+      run.virtual.advance(Duration.ofSeconds(60));
 
-          assertThat(run.store.isHeld("job")).as("after use %s", use).isFalse();
-          return hasFailed;
-        });
+      assertThat(run.store.isHeld("job")).as("after use %s", use).isFalse();
+      return hasFailed;
+    });
   }
 
   @Test
   void releaseWithTheRequestOfAWaiter_stillEnds() {
-    tryEveryUse(
-        use -> {
-          Run run = new Run();
-          Lease lease =
-              run.virtual.granted(run.client.lock("job").acquireAsync().toCompletableFuture());
-          run.client.lock("job").acquireAsync().thenAccept(Lease::releaseAsync);
-          List<CompletableFuture<?>> results = new ArrayList<>();
+    tryEveryUse(use -> {
+      Run run = new Run();
+      Lease lease =
+          run.virtual.granted(run.client.lock("job").acquireAsync().toCompletableFuture());
+      run.client.lock("job").acquireAsync().thenAccept(Lease::releaseAsync);
+      List<CompletableFuture<?>> results = new ArrayList<>();
 
-          boolean hasFailed =
-              run.fails(use, () -> results.add(lease.releaseAsync().toCompletableFuture()));
-          run.virtual.advance(Duration.ofSeconds(60));
+      boolean hasFailed =
+          run.fails(use, () -> results.add(lease.releaseAsync().toCompletableFuture()));
+      run.virtual.advance(Duration.ofSeconds(60));
 
-          assertThat(results).as("after use %s", use).allMatch(CompletableFuture::isDone);
-          return hasFailed;
-        });
+      assertThat(results).as("after use %s", use).allMatch(CompletableFuture::isDone);
+      return hasFailed;
+    });
   }
 
   @Test
   void latchWaitThatThrows_leavesNoWaiter() {
-    tryEveryUse(
-        use -> {
-          Run run = new Run();
+    tryEveryUse(use -> {
+      Run run = new Run();
 
-          boolean hasFailed =
-              run.fails(use, () -> run.client.latch("start", 2).awaitAsync(Duration.ofSeconds(1)));
-          run.virtual.advance(Duration.ofSeconds(60));
+      boolean hasFailed =
+          run.fails(use, () -> run.client.latch("start", 2).awaitAsync(Duration.ofSeconds(1)));
+      run.virtual.advance(Duration.ofSeconds(60));
 
-          assertThat(run.virtual.pending()).as("timers after use %s", use).isZero();
-          return hasFailed;
-        });
+      assertThat(run.virtual.pending()).as("timers after use %s", use).isZero();
+      return hasFailed;
+    });
   }
 
   @Test
   void release_isStillRetried() {
-    tryEveryUse(
-        use -> {
-          Run run = new Run();
-          Lease lease =
-              run.virtual.granted(run.client.lock("job").acquireAsync().toCompletableFuture());
-          run.backend.inject(Fault.FAILS);
-          lease.releaseAsync();
+    tryEveryUse(use -> {
+      Run run = new Run();
+      Lease lease =
+          run.virtual.granted(run.client.lock("job").acquireAsync().toCompletableFuture());
+      run.backend.inject(Fault.FAILS);
+      lease.releaseAsync();
 
-          boolean hasFailed = run.fails(use, Duration.ofSeconds(3));
-          run.backend.inject(Fault.NONE);
-          run.virtual.advance(Duration.ofSeconds(2));
+      boolean hasFailed = run.fails(use, Duration.ofSeconds(3));
+      run.backend.inject(Fault.NONE);
+      run.virtual.advance(Duration.ofSeconds(2));
 
-          assertThat(run.store.isHeld("job")).as("after use %s", use).isFalse();
-          return hasFailed;
-        });
+      assertThat(run.store.isHeld("job")).as("after use %s", use).isFalse();
+      return hasFailed;
+    });
   }
 
   @Test
   void delayedRelease_stillEnds_andIsStillRetried() {
-    tryEveryUse(
-        use -> {
-          Run run = new Run();
-          Lease lease =
-              run.virtual.granted(run.client.lock("job").acquireAsync().toCompletableFuture());
-          run.backend.inject(Fault.FAILS);
-          List<CompletableFuture<?>> results = new ArrayList<>();
+    tryEveryUse(use -> {
+      Run run = new Run();
+      Lease lease =
+          run.virtual.granted(run.client.lock("job").acquireAsync().toCompletableFuture());
+      run.backend.inject(Fault.FAILS);
+      List<CompletableFuture<?>> results = new ArrayList<>();
 
-          boolean hasFailed =
-              run.fails(
-                  use,
-                  () ->
-                      results.add(
-                          lease.releaseAfter(Duration.ofMinutes(10)).toCompletableFuture()));
-          run.backend.inject(Fault.NONE);
-          run.virtual.advance(Duration.ofSeconds(60));
+      boolean hasFailed =
+          run.fails(
+              use,
+              () -> results.add(lease.releaseAfter(Duration.ofMinutes(10)).toCompletableFuture()));
+      run.backend.inject(Fault.NONE);
+      run.virtual.advance(Duration.ofSeconds(60));
 
-          assertThat(results).as("after use %s", use).allMatch(CompletableFuture::isDone);
-          assertThat(run.store.isHeld("job")).as("after use %s", use).isTrue();
-          return hasFailed;
-        });
+      assertThat(results).as("after use %s", use).allMatch(CompletableFuture::isDone);
+      assertThat(run.store.isHeld("job")).as("after use %s", use).isTrue();
+      return hasFailed;
+    });
   }
 
   @Test
   void downgrade_stillEnds_andEndsTheWriteLease() {
-    tryEveryUse(
-        use -> {
-          Run run = new Run();
-          DistributedReadWriteLock lock = run.client.readWriteLock("job");
-          Lease write = run.virtual.granted(lock.writeLock().acquireAsync().toCompletableFuture());
-          List<CompletableFuture<?>> results = new ArrayList<>();
+    tryEveryUse(use -> {
+      Run run = new Run();
+      DistributedReadWriteLock lock = run.client.readWriteLock("job");
+      Lease write = run.virtual.granted(lock.writeLock().acquireAsync().toCompletableFuture());
+      List<CompletableFuture<?>> results = new ArrayList<>();
 
-          boolean hasFailed =
-              run.fails(use, () -> results.add(lock.downgradeAsync(write).toCompletableFuture()));
+      boolean hasFailed =
+          run.fails(use, () -> results.add(lock.downgradeAsync(write).toCompletableFuture()));
 
-          assertThat(results)
-              .as("after use %s", use)
-              .allMatch(result -> result.isDone() && !write.isHeld());
-          return hasFailed;
-        });
+      assertThat(results)
+          .as("after use %s", use)
+          .allMatch(result -> result.isDone() && !write.isHeld());
+      return hasFailed;
+    });
   }
 }

@@ -43,11 +43,10 @@ class SystemRuntimeTest {
     for (int i = 0; i < 10_000; i++) {
       runtime
           .callbackExecutor()
-          .execute(
-              () -> {
-                threads.add(Thread.currentThread());
-                ran.countDown();
-              });
+          .execute(() -> {
+            threads.add(Thread.currentThread());
+            ran.countDown();
+          });
     }
 
     assertThat(ran.await(20, SECONDS)).isTrue();
@@ -74,11 +73,10 @@ class SystemRuntimeTest {
       orders.add(
           client
               .lock("order:" + i)
-              .withLeaseAsync(
-                  lease -> {
-                    Lease second = stock.acquireAsync().toCompletableFuture().join();
-                    return second.releaseAsync();
-                  })
+              .withLeaseAsync(lease -> {
+                Lease second = stock.acquireAsync().toCompletableFuture().join();
+                return second.releaseAsync();
+              })
               .toCompletableFuture());
     }
 
@@ -157,10 +155,9 @@ class SystemRuntimeTest {
     try (ExpectedErrors errors = ExpectedErrors.with("Uncaught exception in a callback")) {
       runtime
           .callbackExecutor()
-          .execute(
-              () -> {
-                throw new IllegalStateException("an action of the caller");
-              });
+          .execute(() -> {
+            throw new IllegalStateException("an action of the caller");
+          });
       runtime.callbackExecutor().execute(() -> next.complete("ran"));
 
       assertThat(next.get(20, SECONDS)).isEqualTo("ran");
@@ -178,12 +175,11 @@ class SystemRuntimeTest {
     await().until(() -> timer.get() != null);
     runtime
         .callbackExecutor()
-        .execute(
-            () -> {
-              started.countDown();
-              awaitQuietly(mayEnd);
-              ended.complete("ended");
-            });
+        .execute(() -> {
+          started.countDown();
+          awaitQuietly(mayEnd);
+          ended.complete("ended");
+        });
     assertThat(started.await(20, SECONDS)).isTrue();
 
     runtime.close();

@@ -68,11 +68,10 @@ public abstract class DatabaseProcess implements AutoCloseable {
         .atMost(Duration.ofMinutes(2))
         .failFast(() -> assertAlive())
         .ignoreExceptionsInstanceOf(SQLException.class)
-        .until(
-            () -> {
-              DriverManager.getConnection(url()).close();
-              return true;
-            });
+        .until(() -> {
+          DriverManager.getConnection(url()).close();
+          return true;
+        });
   }
 
   private void assertAlive() throws IOException {

@@ -270,10 +270,9 @@ class FenceTest {
   @Test
   void claim_onAReplicaWhoseQueryTimesOut_namesTheLag() throws SQLException {
     Connection lagging =
-        laggingReplica(
-            () -> {
-              throw new SQLTimeoutException();
-            });
+        laggingReplica(() -> {
+          throw new SQLTimeoutException();
+        });
 
     assertThatThrownBy(() -> guard.claim(lagging, lease))
         .hasMessageContainingAll("after 60 s", "Check the replication lag");
@@ -341,10 +340,9 @@ class FenceTest {
     primary.setAutoCommit(false);
     driver.writeFailures.add(CONFLICT);
     SQLException broken = new SQLException("broken", BROKEN);
-    driver.beforeQueries.add(
-        () -> {
-          throw broken;
-        });
+    driver.beforeQueries.add(() -> {
+      throw broken;
+    });
 
     assertThatThrownBy(() -> guard.compare(driver.connect(primary), lease))
         .hasMessage("rejected")

@@ -111,14 +111,13 @@ class InTransactionTest {
     Lease newer = second.lock("books").acquire();
     guard.inTransaction(database, newer, connection -> enter(connection, "newer"));
 
-    assertThatThrownBy(
-            () ->
-                guard.inTransaction(
-                    database,
-                    older,
-                    connection -> {
-                      throw new AssertionError("it must not run");
-                    }))
+    assertThatThrownBy(() ->
+            guard.inTransaction(
+                database,
+                older,
+                connection -> {
+                  throw new AssertionError("it must not run");
+                }))
         .isInstanceOf(StaleFencingTokenException.class);
     assertThat(committedEntries()).isEqualTo(1);
   }
@@ -127,15 +126,14 @@ class InTransactionTest {
   void inTransaction_whoseActionFails_rollsBackAndThrowsItsException() throws Exception {
     Lease lease = first.lock("books").acquire();
 
-    assertThatThrownBy(
-            () ->
-                guard.inTransaction(
-                    database,
-                    lease,
-                    connection -> {
-                      enter(connection, "half");
-                      throw new IOException("disk full");
-                    }))
+    assertThatThrownBy(() ->
+            guard.inTransaction(
+                database,
+                lease,
+                connection -> {
+                  enter(connection, "half");
+                  throw new IOException("disk full");
+                }))
         .isInstanceOf(IOException.class)
         .hasMessage("disk full");
     assertThat(committedEntries()).isZero();
@@ -144,15 +142,14 @@ class InTransactionTest {
   @Test
   void inTransaction_whoseRollbackFails_commitsNothing() throws Exception {
     try (Lease lease = first.lock("books").acquire()) {
-      assertThatThrownBy(
-              () ->
-                  guard.inTransaction(
-                      failingIn("rollback"),
-                      lease,
-                      connection -> {
-                        enter(connection, "half");
-                        throw new IOException("disk full");
-                      }))
+      assertThatThrownBy(() ->
+              guard.inTransaction(
+                  failingIn("rollback"),
+                  lease,
+                  connection -> {
+                    enter(connection, "half");
+                    throw new IOException("disk full");
+                  }))
           .isInstanceOf(IOException.class)
           .hasSuppressedException(new SQLException("rollback"));
     }
@@ -246,17 +243,16 @@ class InTransactionTest {
   void inTransaction_thatIsOvertaken_commitsNothing() throws Exception {
     Lease older = first.lock("books").acquire();
 
-    assertThatThrownBy(
-            () ->
-                guard.inTransaction(
-                    database,
-                    older,
-                    connection -> {
-                      enter(connection, "older");
-                      store.delete("books");
-                      Lease newer = second.lock("books").acquire();
-                      guard.inTransaction(database, newer, InTransactionTest::entries);
-                    }))
+    assertThatThrownBy(() ->
+            guard.inTransaction(
+                database,
+                older,
+                connection -> {
+                  enter(connection, "older");
+                  store.delete("books");
+                  Lease newer = second.lock("books").acquire();
+                  guard.inTransaction(database, newer, InTransactionTest::entries);
+                }))
         .isInstanceOf(StaleFencingTokenException.class);
     assertThat(committedEntries()).isZero();
   }

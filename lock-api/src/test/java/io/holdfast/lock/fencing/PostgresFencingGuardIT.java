@@ -124,12 +124,11 @@ class PostgresFencingGuardIT extends FencingGuardContract
           .isInstanceOf(SQLTimeoutException.class);
 
       FutureTask<Boolean> waiting =
-          new FutureTask<>(
-              () -> {
-                Thread.currentThread().interrupt(); // It must still pause between its queries.
-                guard.withTimeout(Duration.ofMinutes(1)).claim(replica, lease);
-                return Thread.interrupted();
-              });
+          new FutureTask<>(() -> {
+            Thread.currentThread().interrupt(); // It must still pause between its queries.
+            guard.withTimeout(Duration.ofMinutes(1)).claim(replica, lease);
+            return Thread.interrupted();
+          });
       Thread waiter = new Thread(waiting, "claim");
       waiter.start();
       await()

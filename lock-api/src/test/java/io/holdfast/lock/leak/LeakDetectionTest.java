@@ -72,12 +72,11 @@ class LeakDetectionTest {
   private void assertLoggedAndExpired(String callSite) {
     await()
         .atMost(Duration.ofMinutes(1))
-        .until(
-            () -> {
-              System.gc();
-              runtime.advance(Duration.ofSeconds(10));
-              return !leaks.messages().isEmpty();
-            });
+        .until(() -> {
+          System.gc();
+          runtime.advance(Duration.ofSeconds(10));
+          return !leaks.messages().isEmpty();
+        });
     runtime.advance(Duration.ofSeconds(30));
 
     assertThat(leaks.messages().get(0)).contains("'forgotten'").contains(callSite);

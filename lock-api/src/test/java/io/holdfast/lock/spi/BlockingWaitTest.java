@@ -50,11 +50,10 @@ class BlockingWaitTest {
   private static <T> Future<T> startWaiting(ForkJoinPool pool, Callable<T> call) {
     AtomicReference<Thread> thread = new AtomicReference<>();
     Future<T> result =
-        pool.submit(
-            () -> {
-              thread.set(Thread.currentThread());
-              return call.call();
-            });
+        pool.submit(() -> {
+          thread.set(Thread.currentThread());
+          return call.call();
+        });
     await().until(() -> thread.get() != null && isWaiting(thread.get()));
     return result;
   }

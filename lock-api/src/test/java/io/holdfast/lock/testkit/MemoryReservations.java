@@ -108,39 +108,37 @@ record MemoryReservations(MemoryBackend backend, MemoryBackend.Store store)
   @Override
   public CompletionStage<Void> putBack(List<LeaseKey> keys, ReservationId id) {
     LeaseKey key = keys.get(0);
-    return backend.runAndNotify(
-        callbacks -> {
-          Grant present = grantOf(key);
-          if (present != null && isResumed(present, key)) {
-            long endsAt =
-                Long.parseUnsignedLong(present.key().token().substring(key.token().length() + 1));
-            if (endsAt - store.time.nanoTime() > 0) {
-              set(id.keyOf(key), endsAt);
-            } else {
-              backend.releaseNow(present.key(), callbacks);
-            }
-          }
-          return null;
-        });
+    return backend.runAndNotify(callbacks -> {
+      Grant present = grantOf(key);
+      if (present != null && isResumed(present, key)) {
+        long endsAt =
+            Long.parseUnsignedLong(present.key().token().substring(key.token().length() + 1));
+        if (endsAt - store.time.nanoTime() > 0) {
+          set(id.keyOf(key), endsAt);
+        } else {
+          backend.releaseNow(present.key(), callbacks);
+        }
+      }
+      return null;
+    });
   }
 
   @Override
   public CompletionStage<List<ReleaseReply>> convert(
       List<LeaseKey> grants, ReservationId id, Duration time) {
     LeaseKey key = grants.get(0);
-    return backend.runAndNotify(
-        callbacks -> {
-          Grant present = grantOf(key);
-          if (present == null) {
-            return List.of(ReleaseReply.GONE);
-          }
-          if (present.key().equals(key)) {
-            set(id.keyOf(key), store.time.nanoTime() + time.toNanos());
-            store.recalls.reject(key, callbacks);
-          } else if (!present.key().equals(id.keyOf(key))) {
-            return List.of(ReleaseReply.NOT_OWNER);
-          }
-          return List.of(ReleaseReply.RELEASED);
-        });
+    return backend.runAndNotify(callbacks -> {
+      Grant present = grantOf(key);
+      if (present == null) {
+        return List.of(ReleaseReply.GONE);
+      }
+      if (present.key().equals(key)) {
+        set(id.keyOf(key), store.time.nanoTime() + time.toNanos());
+        store.recalls.reject(key, callbacks);
+      } else if (!present.key().equals(id.keyOf(key))) {
+        return List.of(ReleaseReply.NOT_OWNER);
+      }
+      return List.of(ReleaseReply.RELEASED);
+    });
   }
 }

@@ -94,22 +94,21 @@ final class FencingTokenCommit {
   private void raise(QuorumNode node) {
     raising.add(node);
     node.raise(context.commands().raise(attempt, token))
-        .whenComplete(
-            (raised, failure) -> {
-              raising.remove(node);
-              if (failure == null && raised) {
-                confirm();
-              } else {
-                failures.add(
-                    node.address()
-                        + (failure == null
-                            ? " no longer had the lock"
-                            : " failed: " + Stages.unwrap(failure).getMessage()));
-                inProgress.decrementAndGet();
-                raiseMissing();
-                giveUpSoon();
-              }
-            });
+        .whenComplete((raised, failure) -> {
+          raising.remove(node);
+          if (failure == null && raised) {
+            confirm();
+          } else {
+            failures.add(
+                node.address()
+                    + (failure == null
+                        ? " no longer had the lock"
+                        : " failed: " + Stages.unwrap(failure).getMessage()));
+            inProgress.decrementAndGet();
+            raiseMissing();
+            giveUpSoon();
+          }
+        });
   }
 
   private void confirm() {

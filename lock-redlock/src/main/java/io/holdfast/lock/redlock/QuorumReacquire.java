@@ -41,19 +41,18 @@ record QuorumReacquire(QuorumContext context, QuorumRelease release) {
     }
     attempt.include(node);
     node.vote(context.commands().reacquire(attempt, leaseTime), node.session())
-        .thenAccept(
-            vote -> {
-              if (vote instanceof Vote.Granted && attempt.isEnded()) {
-                release.undoAt(node, attempt);
-              } else if (vote instanceof Vote.Refused refusal
-                  && isWorthRetrying(refusal, lastRefusal, tries)) {
-                Duration delay =
-                    context.randomDelay(context.stragglerTimeout(attempt.key().leaseTime()));
-                context
-                    .time()
-                    .schedule(delay, () -> send(node, attempt, leaseTime, refusal, tries + 1));
-              }
-            });
+        .thenAccept(vote -> {
+          if (vote instanceof Vote.Granted && attempt.isEnded()) {
+            release.undoAt(node, attempt);
+          } else if (vote instanceof Vote.Refused refusal
+              && isWorthRetrying(refusal, lastRefusal, tries)) {
+            Duration delay =
+                context.randomDelay(context.stragglerTimeout(attempt.key().leaseTime()));
+            context
+                .time()
+                .schedule(delay, () -> send(node, attempt, leaseTime, refusal, tries + 1));
+          }
+        });
   }
 
   /**

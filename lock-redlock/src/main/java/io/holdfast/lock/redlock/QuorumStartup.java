@@ -185,12 +185,11 @@ final class QuorumStartup {
       List<? extends CompletionStage<?>> stages, int count, Runnable action) {
     AtomicInteger missing = new AtomicInteger(count);
     for (CompletionStage<?> stage : stages) {
-      stage.whenComplete(
-          (result, failure) -> {
-            if (missing.decrementAndGet() == 0) {
-              action.run();
-            }
-          });
+      stage.whenComplete((result, failure) -> {
+        if (missing.decrementAndGet() == 0) {
+          action.run();
+        }
+      });
     }
   }
 }

@@ -30,12 +30,11 @@ final class Shortenings {
       QuorumNode node, long session, long sentAt, Duration leaseTime, CompletionStage<?> reply) {
     Request request = new Request(node, session, sentAt, leaseTime, reply.toCompletableFuture());
     unanswered.add(request);
-    reply.whenComplete(
-        (codes, failure) -> {
-          if (failure == null || Failures.isWithoutEffect(failure)) {
-            unanswered.remove(request);
-          }
-        });
+    reply.whenComplete((codes, failure) -> {
+      if (failure == null || Failures.isWithoutEffect(failure)) {
+        unanswered.remove(request);
+      }
+    });
   }
 
   /** Returns whether an earlier request may undo the renewal that the node has just confirmed. */

@@ -130,11 +130,10 @@ class BusySemaphoreTest {
     for (int call : List.of(1, 2, 3, 4)) {
       permit
           .acquireAsync()
-          .thenAccept(
-              lease -> {
-                served.add(call);
-                masters.time.schedule(HOLD_TIME, lease::releaseAsync);
-              });
+          .thenAccept(lease -> {
+            served.add(call);
+            masters.time.schedule(HOLD_TIME, lease::releaseAsync);
+          });
     }
     masters.time.advance(HOLD_TIME.multipliedBy(10));
 
@@ -198,12 +197,11 @@ class BusySemaphoreTest {
   private void acquireRepeatedly(DistributedLock permit, int thread) {
     permit
         .acquireAsync()
-        .thenAccept(
-            lease -> {
-              grants[thread]++;
-              masters.time.schedule(
-                  HOLD_TIME,
-                  () -> lease.releaseAsync().thenRun(() -> acquireRepeatedly(permit, thread)));
-            });
+        .thenAccept(lease -> {
+          grants[thread]++;
+          masters.time.schedule(
+              HOLD_TIME,
+              () -> lease.releaseAsync().thenRun(() -> acquireRepeatedly(permit, thread)));
+        });
   }
 }

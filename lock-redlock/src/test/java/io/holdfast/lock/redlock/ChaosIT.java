@@ -187,11 +187,10 @@ class ChaosIT {
 
   private boolean isFreeOnAllMasters() {
     return masters.stream()
-        .allMatch(
-            master -> {
-              try (RespClient client = master.client()) {
-                return client.command("GET", "holdfast:{" + LOCK + "}").startsWith("$-1");
-              }
-            });
+        .allMatch(master -> {
+          try (RespClient client = master.client()) {
+            return client.command("GET", "holdfast:{" + LOCK + "}").startsWith("$-1");
+          }
+        });
   }
 }

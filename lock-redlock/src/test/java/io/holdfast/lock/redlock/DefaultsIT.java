@@ -124,20 +124,19 @@ class DefaultsIT {
     InetAddress loopback = InetAddress.getLoopbackAddress();
     ServerSocket proxy = closedLater(new ServerSocket(0, 50, loopback));
     Future<?> unused =
-        threads.submit(
-            () -> {
-              for (int number = 1; true; number++) {
-                Socket client = proxy.accept();
-                if (isServed.test(number)) {
-                  Socket redis = new Socket(loopback, server.port());
-                  CompletableFuture.delayedExecutor(delay.toMillis(), MILLISECONDS, threads)
-                      .execute(() -> copy(client, redis));
-                  threads.execute(() -> copy(redis, client));
-                } else {
-                  client.close();
-                }
-              }
-            });
+        threads.submit(() -> {
+          for (int number = 1; true; number++) {
+            Socket client = proxy.accept();
+            if (isServed.test(number)) {
+              Socket redis = new Socket(loopback, server.port());
+              CompletableFuture.delayedExecutor(delay.toMillis(), MILLISECONDS, threads)
+                  .execute(() -> copy(client, redis));
+              threads.execute(() -> copy(redis, client));
+            } else {
+              client.close();
+            }
+          }
+        });
     return "redis://127.0.0.1:" + proxy.getLocalPort();
   }
 

@@ -80,11 +80,10 @@ class HungMasterTest {
 
   @Test
   void contendedCalls_end() {
-    assertRequestsEnd(
-        () -> {
-          masters.occupy(0, "job", "other", Duration.ofMillis(100));
-          acquire("job").releaseAsync();
-        });
+    assertRequestsEnd(() -> {
+      masters.occupy(0, "job", "other", Duration.ofMillis(100));
+      acquire("job").releaseAsync();
+    });
   }
 
   @Test

@@ -94,15 +94,14 @@ final class Masters {
     RunningTime timeouts = QuorumContext.runningTime(time, Runnable::run);
     List<QuorumNode> nodes =
         IntStream.range(0, links.size())
-            .mapToObj(
-                i ->
-                    new QuorumNode(
-                        i,
-                        links.get(i),
-                        new NodeEligibility(links.get(i), independence, quarantine, time),
-                        nodeTimeout.unresponsiveAfter(),
-                        clocks,
-                        timeouts))
+            .mapToObj(i ->
+                new QuorumNode(
+                    i,
+                    links.get(i),
+                    new NodeEligibility(links.get(i), independence, quarantine, time),
+                    nodeTimeout.unresponsiveAfter(),
+                    clocks,
+                    timeouts))
             .toList();
     LeaseLimits limits =
         new LeaseLimits(nodeTimeout, Validity.DEFAULT_DRIFT_FACTOR, longestLeaseTime);

@@ -201,10 +201,9 @@ class MastersOutageIT {
         connect(builder(DelayedRestart.EVERY_NODE).longestLeaseTime(Duration.ofHours(1)));
 
     inTime()
-        .until(
-            () ->
-                client.status().nodes().stream()
-                    .allMatch(node -> node.state() == NodeStatus.State.QUARANTINED));
+        .until(() ->
+            client.status().nodes().stream()
+                .allMatch(node -> node.state() == NodeStatus.State.QUARANTINED));
 
     assertThatThrownBy(() -> client.lock(LOCK).tryAcquire())
         .isInstanceOf(LockUnavailableException.class)
@@ -231,11 +230,10 @@ class MastersOutageIT {
 
     command(0, "REPLICAOF", "127.0.0.1", Integer.toString(servers.get(1).port()));
     inTime()
-        .until(
-            () -> {
-              client.lock(LOCK).acquire().release(); // Its requests reach the replica.
-              return stateOf(client, 0) == NodeStatus.State.UNREACHABLE;
-            });
+        .until(() -> {
+          client.lock(LOCK).acquire().release(); // Its requests reach the replica.
+          return stateOf(client, 0) == NodeStatus.State.UNREACHABLE;
+        });
     command(0, "REPLICAOF", "NO", "ONE");
     inTime().until(() -> stateOf(client, 0) != NodeStatus.State.UNREACHABLE);
 
@@ -272,10 +270,9 @@ class MastersOutageIT {
             .delayedRestart(DelayedRestart.EXCEPT_FSYNC_ALWAYS)
             .connect()) {
       inTime()
-          .until(
-              () ->
-                  client.status().nodes().stream()
-                      .noneMatch(node -> node.state() == NodeStatus.State.UNREACHABLE));
+          .until(() ->
+              client.status().nodes().stream()
+                  .noneMatch(node -> node.state() == NodeStatus.State.UNREACHABLE));
 
       assertThat(client.status().voting()).isEqualTo(3);
       assertThat(client.lock(LOCK).tryAcquire()).isPresent();

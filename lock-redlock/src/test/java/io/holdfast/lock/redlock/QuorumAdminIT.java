@@ -241,13 +241,12 @@ class QuorumAdminIT {
 
     // A busy holder may reply too late, and then the message has only its name.
     await()
-        .until(
-            () ->
-                catchThrowableOfType(LockTimeoutException.class, operator.lock("order:42")::acquire)
-                    .getMessage()
-                    .matches(
-                        "Lock 'order:42' is held by billing for \\S+ m?s: no lock after 300"
-                            + " ms\\."));
+        .until(() ->
+            catchThrowableOfType(LockTimeoutException.class, operator.lock("order:42")::acquire)
+                .getMessage()
+                .matches(
+                    "Lock 'order:42' is held by billing for \\S+ m?s: no lock after 300"
+                        + " ms\\."));
     lease.release();
   }
 }

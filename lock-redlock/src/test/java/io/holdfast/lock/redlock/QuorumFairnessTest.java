@@ -35,13 +35,12 @@ class QuorumFairnessTest {
     client
         .lock(LOCK)
         .acquireAsync()
-        .thenAccept(
-            lease -> {
-              grants.incrementAndGet();
-              masters.time.schedule(
-                  Duration.ofMillis(5),
-                  () -> lease.releaseAsync().thenRun(() -> lockRepeatedly(client, grants)));
-            });
+        .thenAccept(lease -> {
+          grants.incrementAndGet();
+          masters.time.schedule(
+              Duration.ofMillis(5),
+              () -> lease.releaseAsync().thenRun(() -> lockRepeatedly(client, grants)));
+        });
   }
 
   private Lease acquire(DefaultLockClient client) {

@@ -134,12 +134,11 @@ class QuorumMetricsIT {
   void registeredMeters_matchTheEnumAndTheDocumentation() throws IOException {
     List<String> registered =
         quorumMeters()
-            .map(
-                id ->
-                    row(
-                        id.getName(),
-                        id.getType(),
-                        id.getTags().stream().map(tag -> tag.getKey()).toList()))
+            .map(id ->
+                row(
+                    id.getName(),
+                    id.getType(),
+                    id.getTags().stream().map(tag -> tag.getKey()).toList()))
             .distinct()
             .toList();
     List<String> declared =

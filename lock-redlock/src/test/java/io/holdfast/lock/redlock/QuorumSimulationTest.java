@@ -82,14 +82,13 @@ class QuorumSimulationTest {
       }
       DistributedLock lock = engines.get(client).lock(LOCK, options);
       lock.acquireAsync()
-          .whenComplete(
-              (lease, failure) -> {
-                if (lease != null) {
-                  hold(client, lease);
-                } else {
-                  later(micros(1_000, 50_000), client);
-                }
-              });
+          .whenComplete((lease, failure) -> {
+            if (lease != null) {
+              hold(client, lease);
+            } else {
+              later(micros(1_000, 50_000), client);
+            }
+          });
     }
 
     private void hold(int client, Lease lease) {
@@ -129,13 +128,11 @@ class QuorumSimulationTest {
       masters.servers.stream()
           .filter(server -> !server.isRunning())
           .forEach(SimulatedServer::restart);
-      clients.forEach(
-          client ->
-              client.each(
-                  link -> {
-                    link.heal();
-                    link.resume();
-                  }));
+      clients.forEach(client ->
+          client.each(link -> {
+            link.heal();
+            link.resume();
+          }));
       masters.time.advance(Duration.ofSeconds(30));
     }
 

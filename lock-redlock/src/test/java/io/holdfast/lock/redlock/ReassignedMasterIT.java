@@ -45,11 +45,10 @@ class ReassignedMasterIT extends ServerFixture implements OnReal {
     server.kill();
 
     inTime()
-        .untilAsserted(
-            () ->
-                assertThatThrownBy(client.lock(NAME)::tryAcquire)
-                    .isInstanceOf(LockUnavailableException.class)
-                    .hasMessageContaining("WRONGPASS"));
+        .untilAsserted(() ->
+            assertThatThrownBy(client.lock(NAME)::tryAcquire)
+                .isInstanceOf(LockUnavailableException.class)
+                .hasMessageContaining("WRONGPASS"));
     assertThat(RawRedis.at(stranger.port()).command("DBSIZE")).isEqualTo(":0\r\n");
   }
 }

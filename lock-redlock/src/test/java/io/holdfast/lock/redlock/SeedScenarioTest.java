@@ -57,13 +57,8 @@ class SeedScenarioTest {
       CompletionStage<Vote> last = CompletableFuture.completedStage(null);
       for (int node : nodes) {
         last =
-            last.thenCompose(
-                    before ->
-                        client
-                            .context()
-                            .nodes()
-                            .get(node)
-                            .vote(request, client.link(node).session()))
+            last.thenCompose(before ->
+                    client.context().nodes().get(node).vote(request, client.link(node).session()))
                 .whenComplete((vote, failure) -> count(vote));
       }
     }

@@ -235,14 +235,13 @@ final class SimulatedNode implements RedisNode {
       throwsAtFacts = false;
       throw new OutOfMemoryError("injected");
     }
-    return send(
-        () ->
-            new ServerFacts(
-                server.runId(),
-                Duration.ofSeconds(server.uptime().toSeconds()),
-                replicaOf,
-                clustered,
-                persistence && syncsEveryWrite));
+    return send(() ->
+        new ServerFacts(
+            server.runId(),
+            Duration.ofSeconds(server.uptime().toSeconds()),
+            replicaOf,
+            clustered,
+            persistence && syncsEveryWrite));
   }
 
   private interface Request<A> {

@@ -57,13 +57,12 @@ class SlowMasterTest {
     private void contend(Masters.Client client, DistributedLock lock) {
       client.links().stream().skip(1).forEach(link -> link.delays(delay(), Duration.ofMillis(1)));
       lock.acquireAsync()
-          .thenAccept(
-              lease -> {
-                endGap();
-                grants++;
-                masters.time.schedule(
-                    WORK, () -> lease.releaseAsync().thenRun(() -> contend(client, lock)));
-              });
+          .thenAccept(lease -> {
+            endGap();
+            grants++;
+            masters.time.schedule(
+                WORK, () -> lease.releaseAsync().thenRun(() -> contend(client, lock)));
+          });
     }
 
     private Duration delay() {

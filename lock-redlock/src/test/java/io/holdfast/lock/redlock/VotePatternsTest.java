@@ -39,14 +39,13 @@ class VotePatternsTest {
 
   static Stream<String> patterns() {
     return IntStream.range(0, 243)
-        .mapToObj(
-            number -> {
-              StringBuilder pattern = new StringBuilder();
-              for (int rest = number, node = 0; node < 5; node++, rest /= 3) {
-                pattern.append(VoteKind.values()[rest % 3].name().charAt(0));
-              }
-              return pattern.toString();
-            });
+        .mapToObj(number -> {
+          StringBuilder pattern = new StringBuilder();
+          for (int rest = number, node = 0; node < 5; node++, rest /= 3) {
+            pattern.append(VoteKind.values()[rest % 3].name().charAt(0));
+          }
+          return pattern.toString();
+        });
   }
 
   static Stream<String> patternsWithAFailedMajority() {

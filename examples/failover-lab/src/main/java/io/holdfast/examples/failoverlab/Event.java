@@ -140,11 +140,10 @@ enum Event {
           "the promotion",
           () ->
               sentinels.stream()
-                  .anyMatch(
-                      sentinel ->
-                          sentinel
-                              .reply("SENTINEL GET-MASTER-ADDR-BY-NAME " + Address.MASTER_NAME)
-                              .contains("\r\n" + replica.port() + "\r\n")));
+                  .anyMatch(sentinel ->
+                      sentinel
+                          .reply("SENTINEL GET-MASTER-ADDR-BY-NAME " + Address.MASTER_NAME)
+                          .contains("\r\n" + replica.port() + "\r\n")));
       replica.awaitReply("INFO replication", "role:master");
       return replica;
     }

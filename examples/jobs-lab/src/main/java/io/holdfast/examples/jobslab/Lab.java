@@ -79,11 +79,10 @@ final class Lab implements AutoCloseable {
                 && run.period() < firstPeriod + time.dividedBy(Instance.PERIOD);
     Predicate<Runs.Run> startedWithin = run -> run.nanos() - begin >= 0 && run.nanos() - end < 0;
     Map<String, Runs> counted = new TreeMap<>();
-    runs.forEach(
-        (job, all) -> {
-          Predicate<Runs.Run> within = job.endsWith("cron") ? scheduledWithin : startedWithin;
-          counted.put(job, new Runs(all.stream().filter(within).toList()));
-        });
+    runs.forEach((job, all) -> {
+      Predicate<Runs.Run> within = job.endsWith("cron") ? scheduledWithin : startedWithin;
+      counted.put(job, new Runs(all.stream().filter(within).toList()));
+    });
     return counted;
   }
 

@@ -31,10 +31,9 @@ class ExitStatusTest {
   @Test
   void invalidArguments_printTheMessageAndTheHelpCommand() {
     int status =
-        run(
-            () -> {
-              throw new IllegalArgumentException("--workers needs a value");
-            });
+        run(() -> {
+          throw new IllegalArgumentException("--workers needs a value");
+        });
 
     assertThat(status).isEqualTo(ExitStatus.USAGE_ERROR);
     assertThat(output()).isEqualTo("show: --workers needs a value. See examples/run show --help");
@@ -43,10 +42,9 @@ class ExitStatusTest {
   @Test
   void expectedException_printsItsMessage() {
     int status =
-        run(
-            () -> {
-              throw new ConcurrentModificationException("no Redis there");
-            });
+        run(() -> {
+          throw new ConcurrentModificationException("no Redis there");
+        });
 
     assertThat(status).isEqualTo(ExitStatus.USAGE_ERROR);
     assertThat(output()).isEqualTo("show: no Redis there");
@@ -55,22 +53,19 @@ class ExitStatusTest {
   @Test
   void interrupt_returnsTheStatusOfSigint() {
     int status =
-        run(
-            () -> {
-              throw new InterruptedException();
-            });
+        run(() -> {
+          throw new InterruptedException();
+        });
 
     assertThat(status).isEqualTo(ExitStatus.INTERRUPTED);
   }
 
   @Test
   void unexpectedException_isRethrown() {
-    assertThatThrownBy(
-            () ->
-                run(
-                    () -> {
-                      throw new IllegalStateException("a fault");
-                    }))
+    assertThatThrownBy(() ->
+            run(() -> {
+              throw new IllegalStateException("a fault");
+            }))
         .isInstanceOf(IllegalStateException.class);
   }
 }

@@ -103,14 +103,13 @@ final class Main {
   /** Without a lost update elsewhere, the faults would prove nothing. */
   static boolean isAsExpected(List<Lab.Result> results) {
     return results.stream()
-        .allMatch(
-            result -> {
-              Books.Balance balance = result.balance();
-              return switch (result.setup()) {
-                case FENCED -> balance.lost() == 0 && balance.money() == 0;
-                case NO_LOCK, NO_CLAIM, NO_COMPARISON -> balance.lost() > 0;
-                default -> true;
-              };
-            });
+        .allMatch(result -> {
+          Books.Balance balance = result.balance();
+          return switch (result.setup()) {
+            case FENCED -> balance.lost() == 0 && balance.money() == 0;
+            case NO_LOCK, NO_CLAIM, NO_COMPARISON -> balance.lost() > 0;
+            default -> true;
+          };
+        });
   }
 }

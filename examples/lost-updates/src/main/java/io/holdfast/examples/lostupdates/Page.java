@@ -40,16 +40,15 @@ final class Page {
 
   static String of(List<Lab.Result> results, List<Lab.Event> events) {
     StringBuilder html = new StringBuilder(BEFORE);
-    results.forEach(
-        result -> {
-          html.append(
-              "<h2>%s: %d lost</h2>%n"
-                  .formatted(result.setup().title().replace("`", ""), result.balance().lost()));
-          Books.LostUpdate lost = result.firstLost();
-          if (lost != null) {
-            html.append(timeline(lost, events));
-          }
-        });
+    results.forEach(result -> {
+      html.append(
+          "<h2>%s: %d lost</h2>%n"
+              .formatted(result.setup().title().replace("`", ""), result.balance().lost()));
+      Books.LostUpdate lost = result.firstLost();
+      if (lost != null) {
+        html.append(timeline(lost, events));
+      }
+    });
     return html.append("</body>\n</html>\n").toString();
   }
 
@@ -64,14 +63,13 @@ final class Page {
     events.stream()
         .filter(event -> !event.at().isAfter(until))
         .reduce((earlier, last) -> last)
-        .ifPresent(
-            event ->
-                svg.append(
-                    """
-                    <line class="fault" x1="%d" x2="%1$d" y1="0" y2="80"/>
-                    <text x="%1$d" y="98">%s</text>
-                    """
-                        .formatted(Math.max(LEFT, scale.x(event.at())), event.fault())));
+        .ifPresent(event ->
+            svg.append(
+                """
+                <line class="fault" x1="%d" x2="%1$d" y1="0" y2="80"/>
+                <text x="%1$d" y="98">%s</text>
+                """
+                    .formatted(Math.max(LEFT, scale.x(event.at())), event.fault())));
     return svg.append("</svg>\n").toString();
   }
 

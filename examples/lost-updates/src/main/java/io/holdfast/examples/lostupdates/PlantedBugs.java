@@ -19,16 +19,15 @@ record PlantedBugs(
   void withoutClaim() throws InterruptedException {
     try (Lease lease = locks.lock("no-claim").acquire()) {
       List<Account> changed = bank.prepare(Setup.NO_CLAIM);
-      transaction.executeWithoutResult(
-          status -> {
-            jdbc.execute(
-                (ConnectionCallback<Connection>)
-                    connection -> {
-                      GUARD.check(connection, lease);
-                      return connection;
-                    });
-            bank.save(changed);
-          });
+      transaction.executeWithoutResult(status -> {
+        jdbc.execute(
+            (ConnectionCallback<Connection>)
+                connection -> {
+                  GUARD.check(connection, lease);
+                  return connection;
+                });
+        bank.save(changed);
+      });
     }
   }
 

@@ -68,11 +68,10 @@ final class Rivals {
           check(setup, token);
         }
         List<Account> changed = bank.prepare(setup);
-        transaction.executeWithoutResult(
-            status -> {
-              check(setup, token);
-              bank.save(changed);
-            });
+        transaction.executeWithoutResult(status -> {
+          check(setup, token);
+          bank.save(changed);
+        });
       }
     };
   }

@@ -128,11 +128,10 @@ final class Connection implements Dialer, Conversation {
   @Override
   public void end() {
     server = null;
-    process.receive(
-        () -> {
-          pending.forEach(reply -> reply.completeExceptionally(noConnection()));
-          pending.clear();
-          onClose.run();
-        });
+    process.receive(() -> {
+      pending.forEach(reply -> reply.completeExceptionally(noConnection()));
+      pending.clear();
+      onClose.run();
+    });
   }
 }

@@ -15,14 +15,13 @@ record Holdfast(SimulatedProcess process, LockClient locks) implements Contender
     locks
         .lock(Simulation.LOCK)
         .acquireAsync()
-        .whenComplete(
-            (lease, failure) -> {
-              if (failure == null) {
-                granted.accept(new Held(lease));
-              } else {
-                process.schedule(RETRY_DELAY, () -> acquire(granted));
-              }
-            });
+        .whenComplete((lease, failure) -> {
+          if (failure == null) {
+            granted.accept(new Held(lease));
+          } else {
+            process.schedule(RETRY_DELAY, () -> acquire(granted));
+          }
+        });
   }
 
   private record Held(Lease lease) implements HeldLock {

@@ -93,13 +93,12 @@ final class Node implements RedisNode {
   public CompletionStage<ServerFacts> facts(boolean persistence) {
     return connection
         .request("INFO", "server")
-        .thenApply(
-            reply -> {
-              String info = reply instanceof Reply.Bulk bulk ? bulk.text().toString() : "";
-              long uptime = Long.parseLong(line(info, "uptime_in_seconds"));
-              return new ServerFacts(
-                  line(info, "run_id"), Duration.ofSeconds(uptime), null, false, false);
-            });
+        .thenApply(reply -> {
+          String info = reply instanceof Reply.Bulk bulk ? bulk.text().toString() : "";
+          long uptime = Long.parseLong(line(info, "uptime_in_seconds"));
+          return new ServerFacts(
+              line(info, "run_id"), Duration.ofSeconds(uptime), null, false, false);
+        });
   }
 
   private static String line(String info, String key) {

@@ -13,14 +13,13 @@ record SetNx(SimulatedProcess process, Node node, String name, Duration leaseTim
   @Override
   public void acquire(Consumer<HeldLock> granted) {
     node.request("SET", Simulation.KEY, name, "NX", "PX", Long.toString(leaseTime.toMillis()))
-        .whenComplete(
-            (reply, failure) -> {
-              if (reply instanceof Reply.Status) {
-                granted.accept(new AssumedLock());
-              } else {
-                process.schedule(RETRY_DELAY, () -> acquire(granted));
-              }
-            });
+        .whenComplete((reply, failure) -> {
+          if (reply instanceof Reply.Status) {
+            granted.accept(new AssumedLock());
+          } else {
+            process.schedule(RETRY_DELAY, () -> acquire(granted));
+          }
+        });
   }
 
   /** Never notices that the lock is lost. */

@@ -73,12 +73,11 @@ final class SimulatedProcess implements ClientRuntime, TimeSource {
     host.after(
         delay,
         () ->
-            receive(
-                () -> {
-                  if (!cancelled[0]) {
-                    task.run();
-                  }
-                }));
+            receive(() -> {
+              if (!cancelled[0]) {
+                task.run();
+              }
+            }));
     return () -> cancelled[0] = true;
   }
 

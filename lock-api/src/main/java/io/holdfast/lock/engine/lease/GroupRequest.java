@@ -169,13 +169,12 @@ public abstract sealed class GroupRequest permits BatchRequest, ProbeRequest {
   final <T> CompletionStage<T> sendInTurn(
       BooleanSupplier isWanted, Supplier<CompletionStage<T>> request) {
     return call.limiter()
-        .send(
-            () ->
-                isWanted.getAsBoolean()
-                    ? engine.invokeWithTimeout(request)
-                    : CompletableFuture.failedStage(
-                        BackendException.transientFailure("the request was not sent", null)
-                            .withoutEffect()));
+        .send(() ->
+            isWanted.getAsBoolean()
+                ? engine.invokeWithTimeout(request)
+                : CompletableFuture.failedStage(
+                    BackendException.transientFailure("the request was not sent", null)
+                        .withoutEffect()));
   }
 
   /** Fails a request that waits for its turn, if the requests before it get no replies. */

@@ -81,11 +81,10 @@ public final class LeaseConversion {
     }
     Cleanup.PendingRelease pending = engine.cleanup.expectRelease();
     Stages.invoke(this::endAndConvert)
-        .whenComplete(
-            (isReserved, thrown) -> {
-              pending.end();
-              Stages.complete(result, isReserved, thrown);
-            });
+        .whenComplete((isReserved, thrown) -> {
+          pending.end();
+          Stages.complete(result, isReserved, thrown);
+        });
     return result;
   }
 
@@ -101,9 +100,8 @@ public final class LeaseConversion {
     int size = batches.get(0).size();
     return Stages.allOf(
             IntStream.range(1, batches.size()).mapToObj(i -> convert(batches.get(i), i * size)))
-        .thenCompose(
-            others ->
-                loss == null ? convert(batches.get(0), 0) : CompletableFuture.completedStage(null))
+        .thenCompose(others ->
+            loss == null ? convert(batches.get(0), 0) : CompletableFuture.completedStage(null))
         .thenApply(first -> finish(grants));
   }
 
@@ -124,21 +122,20 @@ public final class LeaseConversion {
               }
               return mayWaitAfter(thrown);
             })
-        .handle(
-            (replies, thrown) -> {
-              if (thrown != null) {
-                failure.compareAndSet(null, Stages.unwrap(thrown));
-                result.complete(false);
-              } else if (lostReply.get() == null || from > 0) {
-                // No call can resume a later batch, because the first one has not been sent.
-                for (int i = 0; i < replies.size(); i++) {
-                  onReply(parts.get(from + i).managedLease(), replies.get(i));
-                }
-              } else if (!replies.stream().allMatch(ReleaseReply.RELEASED::equals)) {
-                failure.compareAndSet(null, lostReply.get()); // It may have been resumed since.
-              }
-              return null;
-            });
+        .handle((replies, thrown) -> {
+          if (thrown != null) {
+            failure.compareAndSet(null, Stages.unwrap(thrown));
+            result.complete(false);
+          } else if (lostReply.get() == null || from > 0) {
+            // No call can resume a later batch, because the first one has not been sent.
+            for (int i = 0; i < replies.size(); i++) {
+              onReply(parts.get(from + i).managedLease(), replies.get(i));
+            }
+          } else if (!replies.stream().allMatch(ReleaseReply.RELEASED::equals)) {
+            failure.compareAndSet(null, lostReply.get()); // It may have been resumed since.
+          }
+          return null;
+        });
   }
 
   private boolean mayWaitAfter(Throwable thrown) {

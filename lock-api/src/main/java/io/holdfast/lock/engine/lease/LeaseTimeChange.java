@@ -125,20 +125,19 @@ public final class LeaseTimeChange {
     ManagedLease managed = lease.managedLease();
     Grant grant = managed.grant();
     CompletableFuture<Boolean> done = new CompletableFuture<>();
-    grant.lock.on(
-        after -> {
-          if (managed.hasEnded(after)) {
-            after.add(() -> done.complete(false));
-            return;
-          }
-          Duration leaseTime = missingTime(grant, renewal, until);
-          grant.schedule.setFixed(renewal == null);
-          if (leaseTime == null) {
-            after.add(() -> done.complete(true));
-          } else {
-            start(managed, leaseTime, done, after);
-          }
-        });
+    grant.lock.on(after -> {
+      if (managed.hasEnded(after)) {
+        after.add(() -> done.complete(false));
+        return;
+      }
+      Duration leaseTime = missingTime(grant, renewal, until);
+      grant.schedule.setFixed(renewal == null);
+      if (leaseTime == null) {
+        after.add(() -> done.complete(true));
+      } else {
+        start(managed, leaseTime, done, after);
+      }
+    });
     return done;
   }
 

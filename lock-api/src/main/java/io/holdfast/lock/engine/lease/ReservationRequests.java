@@ -131,12 +131,11 @@ public final class ReservationRequests {
                 }
                 return null;
               })
-          .exceptionally(
-              error -> { // For example, there was no memory for the timer.
-                result.completeExceptionally(Stages.unwrap(error));
-                pending.end();
-                return null;
-              });
+          .exceptionally(error -> { // For example, there was no memory for the timer.
+            result.completeExceptionally(Stages.unwrap(error));
+            pending.end();
+            return null;
+          });
     }
 
     /** Called before the request waits for a timer, because a closed client has none. */

@@ -119,19 +119,18 @@ public final class TimedLease {
     Engine engine = grant.engine();
     Duration accepted = grant.options().leaseTime();
     CompletableFuture<Boolean> done = new CompletableFuture<>();
-    grant.lock.on(
-        after -> {
-          long now = engine.now();
-          Duration rest = Duration.ofMillis(Math.max(1, (managed.keptUntil() - now) / 1_000_000));
-          boolean isLast = rest.compareTo(accepted) <= 0 || accepts(engine, rest);
-          LeaseTimeChange.start(managed, isLast ? rest : accepted, done, after);
-          if (!isLast && !managed.hasEnded(after)) {
-            TimerQueue.Timer timer =
-                nextRenewal == null ? engine.timers.newTimer(() -> renew(managed)) : nextRenewal;
-            nextRenewal = timer;
-            after.add(() -> engine.timers.schedule(timer, now + accepted.toNanos() / 3));
-          }
-        });
+    grant.lock.on(after -> {
+      long now = engine.now();
+      Duration rest = Duration.ofMillis(Math.max(1, (managed.keptUntil() - now) / 1_000_000));
+      boolean isLast = rest.compareTo(accepted) <= 0 || accepts(engine, rest);
+      LeaseTimeChange.start(managed, isLast ? rest : accepted, done, after);
+      if (!isLast && !managed.hasEnded(after)) {
+        TimerQueue.Timer timer =
+            nextRenewal == null ? engine.timers.newTimer(() -> renew(managed)) : nextRenewal;
+        nextRenewal = timer;
+        after.add(() -> engine.timers.schedule(timer, now + accepted.toNanos() / 3));
+      }
+    });
     return done;
   }
 

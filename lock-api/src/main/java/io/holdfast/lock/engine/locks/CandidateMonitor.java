@@ -60,11 +60,10 @@ final class CandidateMonitor {
       LOG.warn("Could not register the gauge of election '{}'", election, e);
     }
     leaders.monitors.add(monitor);
-    end.whenComplete(
-        (unused, failure) -> {
-          leaders.monitors.remove(monitor);
-          monitor.removed.complete(null);
-        });
+    end.whenComplete((unused, failure) -> {
+      leaders.monitors.remove(monitor);
+      monitor.removed.complete(null);
+    });
     if (engine.closed) {
       monitor.close();
     }

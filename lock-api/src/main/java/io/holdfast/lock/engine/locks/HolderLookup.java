@@ -72,15 +72,14 @@ final class HolderLookup {
       described.complete(timeout);
       return;
     }
-    lookup.thenAccept(
-        found -> {
-          Outcome outcome = timeout;
-          try {
-            outcome = timeout.with(forCaller(found, callerId));
-          } finally {
-            described.complete(outcome);
-          }
-        });
+    lookup.thenAccept(found -> {
+      Outcome outcome = timeout;
+      try {
+        outcome = timeout.with(forCaller(found, callerId));
+      } finally {
+        described.complete(outcome);
+      }
+    });
   }
 
   /** Returns the pending lookup, or starts one. Returns null if the client is too busy. */
@@ -101,11 +100,10 @@ final class HolderLookup {
       engine
           .backend
           .contention(lock, new HeldByThreads())
-          .thenAccept(
-              found -> {
-                // Not on the I/O thread, because thousands of callers may wait for it.
-                engine.callbacks.run(() -> end(lock, lookup, withLocalWaiters(lock, found)));
-              });
+          .thenAccept(found -> {
+            // Not on the I/O thread, because thousands of callers may wait for it.
+            engine.callbacks.run(() -> end(lock, lookup, withLocalWaiters(lock, found)));
+          });
       // Afterwards, so that a pause of this thread does not use up the time of the backend.
       engine.timers.schedule(limit, engine.now() + LIMIT.toNanos());
     } catch (RuntimeException | Error e) {
@@ -141,11 +139,10 @@ final class HolderLookup {
     }
     List<String> deadlock =
         found.deadlock().stream()
-            .filter(
-                name ->
-                    Stream.of(LockType.MUTEX, LockType.READ_WRITE, LockType.ELECTION)
-                        .flatMap(type -> grants(type, name))
-                        .anyMatch(grant -> LockDescriptions.isHeldBy(callerId, grant)))
+            .filter(name ->
+                Stream.of(LockType.MUTEX, LockType.READ_WRITE, LockType.ELECTION)
+                    .flatMap(type -> grants(type, name))
+                    .anyMatch(grant -> LockDescriptions.isHeldBy(callerId, grant)))
             .toList();
     return new LockContention(found.holder(), found.heldFor(), found.waiters(), deadlock);
   }

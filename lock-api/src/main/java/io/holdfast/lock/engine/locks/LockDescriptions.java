@@ -122,13 +122,12 @@ record LockDescriptions(NamedLocks all, LatchWaiters latchWaiters) {
     Map<LockId, Summary> latches = new HashMap<>();
     latchWaiters
         .all()
-        .forEach(
-            waiter -> {
-              LockId id = new LockId(LockType.LATCH, waiter.key.name());
-              if (wanted.test(id)) {
-                latches.computeIfAbsent(id, Summary::new).addWaiter(waiter.elapsedWait(now));
-              }
-            });
+        .forEach(waiter -> {
+          LockId id = new LockId(LockType.LATCH, waiter.key.name());
+          if (wanted.test(id)) {
+            latches.computeIfAbsent(id, Summary::new).addWaiter(waiter.elapsedWait(now));
+          }
+        });
     return latches;
   }
 

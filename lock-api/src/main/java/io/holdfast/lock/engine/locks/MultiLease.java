@@ -144,12 +144,11 @@ final class MultiLease implements GrantedLease {
   public Lease onLost(Consumer<? super LeaseLostException> action) {
     AtomicBoolean notified = new AtomicBoolean();
     for (LeaseHandle part : parts) {
-      part.onLost(
-          loss -> {
-            if (notified.compareAndSet(false, true)) {
-              action.accept(loss);
-            }
-          });
+      part.onLost(loss -> {
+        if (notified.compareAndSet(false, true)) {
+          action.accept(loss);
+        }
+      });
     }
     return this;
   }

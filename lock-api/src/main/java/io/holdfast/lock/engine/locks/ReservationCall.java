@@ -155,28 +155,25 @@ abstract sealed class ReservationCall implements PendingOperation<Outcome>
     }
     limiter
         .send(() -> isStopped() ? notSent() : engine.invokeWithTimeout(request))
-        .handle(
-            (reply, thrown) -> {
-              if (thrown == null) {
-                result.complete(reply);
-              } else if (mayRetry(batch, Stages.unwrap(thrown))) {
-                long delayNanos =
-                    Math.min(retryUntil - engine.now(), engine.backoff.retryDelay(failures));
-                engine.timers.schedule(
-                    Duration.ofNanos(delayNanos),
-                    () -> attempt(batch, request, result, failures + 1));
-              } else {
-                stopAfter(thrown);
-                result.complete(null);
-              }
-              return null;
-            })
-        .exceptionally(
-            error -> { // For example, there was no memory for the timer.
-              stopAfter(error);
-              result.complete(null);
-              return null;
-            });
+        .handle((reply, thrown) -> {
+          if (thrown == null) {
+            result.complete(reply);
+          } else if (mayRetry(batch, Stages.unwrap(thrown))) {
+            long delayNanos =
+                Math.min(retryUntil - engine.now(), engine.backoff.retryDelay(failures));
+            engine.timers.schedule(
+                Duration.ofNanos(delayNanos), () -> attempt(batch, request, result, failures + 1));
+          } else {
+            stopAfter(thrown);
+            result.complete(null);
+          }
+          return null;
+        })
+        .exceptionally(error -> { // For example, there was no memory for the timer.
+          stopAfter(error);
+          result.complete(null);
+          return null;
+        });
   }
 
   private static <T> CompletionStage<T> notSent() {
@@ -247,12 +244,11 @@ abstract sealed class ReservationCall implements PendingOperation<Outcome>
   public final void cancel() {
     abort(new Outcome.Cancelled());
     outcome()
-        .thenAccept(
-            how -> {
-              if (isSuccess(how)) {
-                undo();
-              }
-            });
+        .thenAccept(how -> {
+          if (isSuccess(how)) {
+            undo();
+          }
+        });
   }
 
   private static boolean isSuccess(Outcome how) {

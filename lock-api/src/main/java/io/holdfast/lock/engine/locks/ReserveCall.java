@@ -91,29 +91,26 @@ final class ReserveCall extends ReservationCall {
   private CompletionStage<Void> reserve(
       Batch batch, boolean extendsOthers, int decided, int pauses) {
     return send(batch, () -> requests.backend.reserve(batch.keys, requests.id, time, extendsOthers))
-        .thenCompose(
-            reply -> {
-              if (reply instanceof ReserveReply.Reserved) {
-                batch.isChanged = true;
-              } else if (reply instanceof ReserveReply.NotExtended) {
-                batch.isChanged = true;
-                notExtended.add(batch);
-              } else if (reply instanceof ReserveReply.Undecided mutex
-                  && mutex.position() >= decided
-                  && !isStopped()) {
-                return acquireAndRelease(batch.keys.get(mutex.position()).lockName())
-                    .thenCompose(
-                        done -> reserve(batch, extendsOthers, mutex.position() + 1, pauses));
-              } else if (reply instanceof ReserveReply.Undecided
-                  && pauses < MAX_PAUSES
-                  && !isStopped()) {
-                return pause(pauses)
-                    .thenCompose(done -> reserve(batch, extendsOthers, 0, pauses + 1));
-              } else if (reply != null) {
-                stop(Outcome.TimedOut.withoutReply());
-              }
-              return DONE;
-            });
+        .thenCompose(reply -> {
+          if (reply instanceof ReserveReply.Reserved) {
+            batch.isChanged = true;
+          } else if (reply instanceof ReserveReply.NotExtended) {
+            batch.isChanged = true;
+            notExtended.add(batch);
+          } else if (reply instanceof ReserveReply.Undecided mutex
+              && mutex.position() >= decided
+              && !isStopped()) {
+            return acquireAndRelease(batch.keys.get(mutex.position()).lockName())
+                .thenCompose(done -> reserve(batch, extendsOthers, mutex.position() + 1, pauses));
+          } else if (reply instanceof ReserveReply.Undecided
+              && pauses < MAX_PAUSES
+              && !isStopped()) {
+            return pause(pauses).thenCompose(done -> reserve(batch, extendsOthers, 0, pauses + 1));
+          } else if (reply != null) {
+            stop(Outcome.TimedOut.withoutReply());
+          }
+          return DONE;
+        });
   }
 
   private CompletionStage<Void> pause(int earlierPauses) {
@@ -135,16 +132,15 @@ final class ReserveCall extends ReservationCall {
     return locks
         .acquire(key, fixed, null, OwnerThread.idOf(caller), null)
         .outcome()
-        .thenCompose(
-            how -> {
-              if (how instanceof Outcome.Granted granted) {
-                return ((LeaseHandle) granted.lease()).beginRelease().thenAccept(this::onReleased);
-              }
-              if (!(how instanceof Outcome.TimedOut) || isHeldByLocalRival(name)) {
-                stop(how);
-              }
-              return DONE;
-            });
+        .thenCompose(how -> {
+          if (how instanceof Outcome.Granted granted) {
+            return ((LeaseHandle) granted.lease()).beginRelease().thenAccept(this::onReleased);
+          }
+          if (!(how instanceof Outcome.TimedOut) || isHeldByLocalRival(name)) {
+            stop(how);
+          }
+          return DONE;
+        });
   }
 
   /** Such a mutex can stay undecided, because this client refuses the call without a request. */

@@ -45,15 +45,14 @@ final class ResumeCall extends ReservationCall {
 
   private CompletionStage<Void> resume(Batch batch) {
     return send(batch, () -> requests.backend.resume(batch.keys, requests.id))
-        .thenAccept(
-            reply -> {
-              if (reply != null && reply.isEmpty()) {
-                stop(Outcome.TimedOut.withoutReply());
-              } else if (reply != null) {
-                batch.isChanged = true;
-                replies.put(batch, reply);
-              }
-            });
+        .thenAccept(reply -> {
+          if (reply != null && reply.isEmpty()) {
+            stop(Outcome.TimedOut.withoutReply());
+          } else if (reply != null) {
+            batch.isChanged = true;
+            replies.put(batch, reply);
+          }
+        });
   }
 
   private void startLeases() {

@@ -88,12 +88,8 @@ record MovingForcedRelease(Sides sides, LockId lock) {
               .toCompletableFuture());
     }
     return Stages.allOf(results.stream())
-        .thenApply(
-            all ->
-                results.stream()
-                    .map(CompletableFuture::join)
-                    .filter(ForcedRelease::wasHeld)
-                    .toList());
+        .thenApply(all ->
+            results.stream().map(CompletableFuture::join).filter(ForcedRelease::wasHeld).toList());
   }
 
   /**

@@ -110,15 +110,14 @@ final class MovingJobRecords {
 
     CompletionStage<JobReply> send(@Nullable JobUpdate update) {
       return read()
-          .thenCompose(
-              copies -> {
-                if (update != null && copies.record().equals(update.expected())) {
-                  return changePrevious(new Change(copies, update));
-                }
-                return copies.isLocked()
-                    ? CompletableFuture.completedStage(copies.reply(copies.record()))
-                    : copy(copies).thenApply(stored -> copies.reply(copies.record()));
-              });
+          .thenCompose(copies -> {
+            if (update != null && copies.record().equals(update.expected())) {
+              return changePrevious(new Change(copies, update));
+            }
+            return copies.isLocked()
+                ? CompletableFuture.completedStage(copies.reply(copies.record()))
+                : copy(copies).thenApply(stored -> copies.reply(copies.record()));
+          });
     }
 
     /** Finishes a change that has failed halfway, because its author relies on what it reads. */
@@ -128,21 +127,19 @@ final class MovingJobRecords {
           .both(
               side -> side.synchronizers().job(name, null),
               (previous, current) -> checkClocks(new Copies(previous, current, order)))
-          .thenCompose(
-              copies ->
-                  change != null && copies.previous().record().equals(change.update.replacement())
-                      ? changeCurrent(change).thenCompose(reply -> read())
-                      : CompletableFuture.completedStage(copies));
+          .thenCompose(copies ->
+              change != null && copies.previous().record().equals(change.update.replacement())
+                  ? changeCurrent(change).thenCompose(reply -> read())
+                  : CompletableFuture.completedStage(copies));
     }
 
     private CompletionStage<JobReply> changePrevious(Change change) {
       unfinished.set(change);
       return change(sides.previous(), change.before.previous(), change.update)
-          .thenCompose(
-              stored ->
-                  stored.equals(change.update.replacement())
-                      ? changeCurrent(change)
-                      : CompletableFuture.completedStage(finish(change, stored)));
+          .thenCompose(stored ->
+              stored.equals(change.update.replacement())
+                  ? changeCurrent(change)
+                  : CompletableFuture.completedStage(finish(change, stored)));
     }
 
     /**
@@ -152,16 +149,15 @@ final class MovingJobRecords {
     private CompletionStage<JobReply> changeCurrent(Change change) {
       JobUpdate update = change.update;
       return change(sides.current(), change.before.current(), update)
-          .thenCompose(
-              stored -> {
-                if (stored.equals(update.replacement())) {
-                  return CompletableFuture.completedStage(finish(change, stored));
-                }
-                // The current side may also have lost its data, which must not erase the record.
-                String record = order.newer(update.expected(), stored, change.before.now());
-                return replace(sides.previous(), update.replacement(), record, update.keptFor())
-                    .thenApply(undone -> finish(change, record));
-              });
+          .thenCompose(stored -> {
+            if (stored.equals(update.replacement())) {
+              return CompletableFuture.completedStage(finish(change, stored));
+            }
+            // The current side may also have lost its data, which must not erase the record.
+            String record = order.newer(update.expected(), stored, change.before.now());
+            return replace(sides.previous(), update.replacement(), record, update.keptFor())
+                .thenApply(undone -> finish(change, record));
+          });
     }
 
     private JobReply finish(Change change, String record) {
@@ -172,11 +168,10 @@ final class MovingJobRecords {
     /** Changes one copy. If that copy was outdated, a reader may have replaced it since. */
     private CompletionStage<String> change(Side side, JobReply before, JobUpdate update) {
       return replace(side, before.record(), update.replacement(), update.keptFor())
-          .thenCompose(
-              stored ->
-                  stored.equals(update.expected())
-                      ? replace(side, stored, update.replacement(), update.keptFor())
-                      : CompletableFuture.completedStage(stored));
+          .thenCompose(stored ->
+              stored.equals(update.expected())
+                  ? replace(side, stored, update.replacement(), update.keptFor())
+                  : CompletableFuture.completedStage(stored));
     }
 
     /** Replaces the older copy, unless it has changed since it was read. */

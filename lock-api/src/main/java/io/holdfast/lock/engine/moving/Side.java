@@ -49,18 +49,16 @@ record Side(String name, LockBackend backend) {
             ? CompletableFuture.completedStage(List.of())
             : Stages.invoke(() -> backend.renew(sent));
     return request
-        .exceptionally(
-            failure ->
-                new RenewalReplies(Collections.nCopies(sent.size(), RenewalReply.FAILED), failure))
-        .thenApply(
-            replies -> {
-              Iterator<RenewalReply> next = replies.iterator();
-              return new RenewalReplies(
-                  renewals.stream()
-                      .map(one -> accepts(one) ? next.next() : RenewalReply.RENEWED)
-                      .toList(),
-                  named(RenewalReplies.causeOf(replies)));
-            });
+        .exceptionally(failure ->
+            new RenewalReplies(Collections.nCopies(sent.size(), RenewalReply.FAILED), failure))
+        .thenApply(replies -> {
+          Iterator<RenewalReply> next = replies.iterator();
+          return new RenewalReplies(
+              renewals.stream()
+                  .map(one -> accepts(one) ? next.next() : RenewalReply.RENEWED)
+                  .toList(),
+              named(RenewalReplies.causeOf(replies)));
+        });
   }
 
   /**

@@ -207,14 +207,12 @@ public final class Cleanup {
     if (permit != null) {
       return releaseOnce(key).whenComplete((reply, failure) -> permit.release(failure == null));
     }
-    return limit.send(
-        () ->
-            releaseOnce(key)
-                .whenComplete(
-                    (reply, failure) -> {
-                      confirmed.add(failure == null ? 1 : 0);
-                      limit.onProgress();
-                    }));
+    return limit.send(() ->
+        releaseOnce(key)
+            .whenComplete((reply, failure) -> {
+              confirmed.add(failure == null ? 1 : 0);
+              limit.onProgress();
+            }));
   }
 
   /** Starts to collect the releases of a multi-lock with this many mutexes. */
@@ -260,11 +258,10 @@ public final class Cleanup {
       replies = new ArrayList<>();
       // The last reply stands for all, because they are those of one request.
       limit
-          .send(
-              () -> {
-                releaseTogether(some, futures);
-                return futures.get(futures.size() - 1);
-              })
+          .send(() -> {
+            releaseTogether(some, futures);
+            return futures.get(futures.size() - 1);
+          })
           .thenRun(limit::onProgress);
     }
 
@@ -290,13 +287,12 @@ public final class Cleanup {
       CompletableFuture<ReleaseReply> reply = futures.get(i);
       answers
           .get(i)
-          .whenComplete(
-              (answer, failure) -> {
-                if (failure == null) {
-                  confirmed.increment();
-                }
-                Stages.complete(reply, answer, failure);
-              });
+          .whenComplete((answer, failure) -> {
+            if (failure == null) {
+              confirmed.increment();
+            }
+            Stages.complete(reply, answer, failure);
+          });
     }
   }
 
@@ -425,9 +421,8 @@ public final class Cleanup {
       CompletionStage<?> firstReply =
           CompletableFuture.anyOf(futures.toArray(CompletableFuture[]::new));
       long sentAt = timers.nanoTime();
-      firstReply.whenComplete(
-          (reply, failure) ->
-              permit(failure == null ? permitsAfter(timers.nanoTime() - sentAt) : 1));
+      firstReply.whenComplete((reply, failure) ->
+          permit(failure == null ? permitsAfter(timers.nanoTime() - sentAt) : 1));
       releaseTogether(some, futures);
     }
   }

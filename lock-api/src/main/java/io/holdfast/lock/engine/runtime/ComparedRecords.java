@@ -8,7 +8,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Java keeps the class of the last record that was compared in a static field, and so the class
- * loader of an application that has been stopped, for as long as there is enough memory. Source: JDK-8078641, "MethodHandle.asTypeCache can retain classes from unloading".
+ * loader of an application that has been stopped, for as long as there is enough memory. Source:
+ * JDK-8078641, "MethodHandle.asTypeCache can retain classes from unloading".
  */
 public final class ComparedRecords {
 

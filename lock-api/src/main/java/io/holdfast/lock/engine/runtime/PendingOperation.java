@@ -41,14 +41,13 @@ public interface PendingOperation<O> {
     CompletableFuture<O> last = new CompletableFuture<>();
     first
         .outcome()
-        .thenAccept(
-            outcome -> {
-              try {
-                step.accept(outcome, last);
-              } catch (Throwable e) {
-                last.complete(outcome);
-              }
-            });
+        .thenAccept(outcome -> {
+          try {
+            step.accept(outcome, last);
+          } catch (Throwable e) {
+            last.complete(outcome);
+          }
+        });
 
     return new PendingOperation<>() {
       @Override
@@ -99,13 +98,12 @@ public interface PendingOperation<O> {
     CompletableFuture<T> future = new CompletableFuture<>();
     CompletionStage<T> stage = future;
     // Not whenComplete, which would create another exception with a stack trace for each failure.
-    stage.handle(
-        (value, failure) -> {
-          if (failure != null || !isDone()) {
-            cancel();
-          }
-          return value;
-        });
+    stage.handle((value, failure) -> {
+      if (failure != null || !isDone()) {
+        cancel();
+      }
+      return value;
+    });
     callbacks.relay(outcome(), result, future, this::cancel);
 
     return stage;

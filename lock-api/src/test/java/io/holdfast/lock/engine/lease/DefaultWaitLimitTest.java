@@ -94,11 +94,10 @@ class DefaultWaitLimitTest {
   private List<Acquisition> waitForItems(int from, int to) {
     return IntStream.range(from, to)
         .mapToObj(i -> "item:" + i)
-        .map(
-            name -> {
-              leaseOf(call(name, null));
-              return request(name);
-            })
+        .map(name -> {
+          leaseOf(call(name, null));
+          return request(name);
+        })
         .toList();
   }
 

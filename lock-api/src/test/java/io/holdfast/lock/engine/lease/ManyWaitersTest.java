@@ -11,7 +11,6 @@ import io.holdfast.lock.engine.SystemRuntime;
 import io.holdfast.lock.testkit.MemoryBackend;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadMXBean;
-import java.lang.reflect.Method;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -72,7 +71,10 @@ class ManyWaitersTest {
 
   @TestFactory
   Stream<DynamicTest> waitersOnVirtualThreads_useFewPlatformThreads_andAreAllGranted() {
-    return Stream.of(lock, retained).map(one -> DynamicTest.dynamicTest(one.name() + " lock, virtual threads", () -> acquireOnVirtualThreads(one)));
+    return Stream.of(lock, retained)
+        .map(one ->
+            DynamicTest.dynamicTest(
+                one.name() + " lock, virtual threads", () -> acquireOnVirtualThreads(one)));
   }
 
   private void acquireOnVirtualThreads(DistributedLock contended) throws Exception {
@@ -85,12 +87,11 @@ class ManyWaitersTest {
     List<Future<?>> acquisitions = new ArrayList<>();
     for (int i = 0; i < WAITERS; i++) {
       acquisitions.add(
-          executor.submit(
-              () -> {
-                started.countDown();
-                contended.acquire().release();
-                return null;
-              }));
+          executor.submit(() -> {
+            started.countDown();
+            contended.acquire().release();
+            return null;
+          }));
     }
     started.await();
     holder.release();

@@ -620,11 +620,10 @@ class WaitLimitTest {
       Lease hot = hold(other.lock(HOT));
       takeAllPlaces(client, MAX);
       FutureTask<Boolean> nested =
-          new FutureTask<>(
-              () ->
-                  client
-                      .lock("own")
-                      .callWithLease(own -> client.lock(HOT).callWithLease(Lease::isHeld)));
+          new FutureTask<>(() ->
+              client
+                  .lock("own")
+                  .callWithLease(own -> client.lock(HOT).callWithLease(Lease::isHeld)));
       newThread(nested).start();
       await().until(() -> nested.isDone() || store.waiting() > MAX);
 

@@ -149,12 +149,11 @@ class AsyncScopeTest {
                 })
             .toCompletableFuture();
     AtomicInteger callbacks = new AtomicInteger();
-    runtime.beforeCallbacks(
-        () -> {
-          if (callbacks.incrementAndGet() == callback) {
-            result.cancel(false);
-          }
-        });
+    runtime.beforeCallbacks(() -> {
+      if (callbacks.incrementAndGet() == callback) {
+        result.cancel(false);
+      }
+    });
 
     other.release();
 

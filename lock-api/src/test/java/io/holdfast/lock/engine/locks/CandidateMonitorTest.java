@@ -174,10 +174,9 @@ class CandidateMonitorTest {
       Candidacy leader =
           client
               .election(name)
-              .lead(
-                  term -> {
-                    throw new IllegalStateException("thrown by the work");
-                  });
+              .lead(term -> {
+                throw new IllegalStateException("thrown by the work");
+              });
 
       assertFirstTermEnded("the work failed");
       errors.await(1, "The leader's work");

@@ -116,11 +116,10 @@ class ClientShutdownTest extends StopFixture {
   void shutdown_keepsAHolderWaitingForItsNextLock() throws Exception {
     Lease busy = other.lock(name).acquire();
     Future<Boolean> call =
-        threads.submit(
-            () ->
-                client
-                    .lock("outer")
-                    .callWithLease(outer -> client.lock(name).callWithLease(Lease::isHeld)));
+        threads.submit(() ->
+            client
+                .lock("outer")
+                .callWithLease(outer -> client.lock(name).callWithLease(Lease::isHeld)));
     await().until(() -> store.waiting() == 1);
     Future<?> shutdown = beginShutdown();
 

@@ -68,11 +68,10 @@ class EarlyGrantTest {
     try (ExpectedErrors errors = ExpectedErrors.with("Its term has ended")) {
       client
           .election(NAME)
-          .campaign(
-              term -> {
-                recordThread();
-                throw new IllegalStateException("thrown by the candidate");
-              });
+          .campaign(term -> {
+            recordThread();
+            throw new IllegalStateException("thrown by the candidate");
+          });
 
       fixture.runtime.advance(Duration.ofSeconds(1));
 

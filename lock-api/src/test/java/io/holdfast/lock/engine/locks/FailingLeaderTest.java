@@ -66,10 +66,9 @@ class FailingLeaderTest {
     fixture
         .other
         .election(election)
-        .campaign(
-            term -> {
-              throw failure;
-            });
+        .campaign(term -> {
+          throw failure;
+        });
   }
 
   private long stackTraces() {
@@ -87,10 +86,9 @@ class FailingLeaderTest {
                 SystemRuntime.start("failing"))) {
       client
           .election(election)
-          .lead(
-              term -> {
-                throw failure;
-              });
+          .lead(term -> {
+            throw failure;
+          });
 
       await().until(() -> errors.size() >= 2);
     }

@@ -221,15 +221,13 @@ class LeaseGuardTest implements CallerListener {
 
   @Test
   void withLease_refusesEachCommit_alsoAfterAFixedLeaseHasExpired() {
-    assertThatThrownBy(
-            () ->
-                fixed.withLease(
-                    held -> {
-                      runtime.advance(FIXED_TIME);
-                      begin();
-                      assertRefuses();
-                      assertRefuses();
-                    }))
+    assertThatThrownBy(() ->
+            fixed.withLease(held -> {
+              runtime.advance(FIXED_TIME);
+              begin();
+              assertRefuses();
+              assertRefuses();
+            }))
         .isInstanceOf(LeaseLostException.class);
 
     assertEnded();

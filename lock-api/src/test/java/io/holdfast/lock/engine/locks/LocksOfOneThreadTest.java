@@ -105,11 +105,10 @@ class LocksOfOneThreadTest {
   void lock_inAnActionWithALease_isGrantedOrRefusedWithBothNames(Kind held, Kind wanted)
       throws Exception {
     held.of(fixture.client)
-        .withLease(
-            lease -> {
-              lockAndUnlock(held, wanted);
-              assertThat(lease.isHeld()).isTrue();
-            });
+        .withLease(lease -> {
+          lockAndUnlock(held, wanted);
+          assertThat(lease.isHeld()).isTrue();
+        });
 
     assertThat(free()).containsExactly(Kind.values());
   }
@@ -140,11 +139,10 @@ class LocksOfOneThreadTest {
     for (Kind kind : Kind.values()) {
       kind.of(fixture.other)
           .tryAcquire()
-          .ifPresent(
-              lease -> {
-                lease.release();
-                free.add(kind);
-              });
+          .ifPresent(lease -> {
+            lease.release();
+            free.add(kind);
+          });
     }
     return free;
   }

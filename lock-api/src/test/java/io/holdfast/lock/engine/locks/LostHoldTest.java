@@ -360,12 +360,11 @@ class LostHoldTest {
 
     await()
         .atMost(Duration.ofMinutes(1))
-        .untilAsserted(
-            () -> {
-              System.gc();
-              assertThat(leases.stream().filter(lease -> lease.get() != null).count())
-                  .isEqualTo(ThreadHolds.MAX_ENDED);
-            });
+        .untilAsserted(() -> {
+          System.gc();
+          assertThat(leases.stream().filter(lease -> lease.get() != null).count())
+              .isEqualTo(ThreadHolds.MAX_ENDED);
+        });
   }
 
   @Test

@@ -45,13 +45,12 @@ class PostgresLeaderIT extends StopFixture {
     PGConnection notifications = connection.unwrap(PGConnection.class);
     return client
         .election(name)
-        .lead(
-            term -> {
-              while (term.isHeld() && !Thread.currentThread().isInterrupted()) {
-                listening.complete(term);
-                notifications.getNotifications(timeoutMillis);
-              }
-            });
+        .lead(term -> {
+          while (term.isHeld() && !Thread.currentThread().isInterrupted()) {
+            listening.complete(term);
+            notifications.getNotifications(timeoutMillis);
+          }
+        });
   }
 
   @Test

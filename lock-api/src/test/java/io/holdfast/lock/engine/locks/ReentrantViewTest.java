@@ -133,11 +133,10 @@ class ReentrantViewTest {
   @Test
   void lossOfAnEndedThreadsLease_namesThatCause() throws Exception {
     FutureTask<Lease> locking =
-        new FutureTask<>(
-            () -> {
-              lock.lock();
-              return fixture.client.reentrantLock(NAME).lease();
-            });
+        new FutureTask<>(() -> {
+          lock.lock();
+          return fixture.client.reentrantLock(NAME).lease();
+        });
     try (ExpectedErrors errors = ExpectedErrors.with("Thread 'ended' terminated")) {
       Thread ended = new Thread(locking, "ended");
       ended.start();
@@ -194,11 +193,10 @@ class ReentrantViewTest {
 
     await()
         .atMost(Duration.ofMinutes(1))
-        .until(
-            () -> {
-              System.gc();
-              return reference.get() == null;
-            });
+        .until(() -> {
+          System.gc();
+          return reference.get() == null;
+        });
   }
 
   /** Counts the objects that can be reached through collections and the fields of the library. */

@@ -48,11 +48,10 @@ class CallbackExecutorTest {
   /** Starts a task that runs until the test ends it, and returns its thread. */
   private Thread longTask() throws Exception {
     CompletableFuture<Thread> started = new CompletableFuture<>();
-    tasks.execute(
-        () -> {
-          started.complete(Thread.currentThread());
-          awaitLatch(mayEnd);
-        });
+    tasks.execute(() -> {
+      started.complete(Thread.currentThread());
+      awaitLatch(mayEnd);
+    });
     return started.get(20, SECONDS);
   }
 
@@ -60,18 +59,16 @@ class CallbackExecutorTest {
   private void startAll(int count, Runnable blocking) {
     for (int i = 0; i < count; i++) {
       CountDownLatch started = new CountDownLatch(1);
-      tasks.execute(
-          () -> {
-            started.countDown();
-            blocking.run();
-          });
+      tasks.execute(() -> {
+        started.countDown();
+        blocking.run();
+      });
       await()
           .pollInterval(Duration.ofMillis(1))
-          .until(
-              () -> {
-                runtime.advance(Duration.ofMillis(1));
-                return started.getCount() == 0;
-              });
+          .until(() -> {
+            runtime.advance(Duration.ofMillis(1));
+            return started.getCount() == 0;
+          });
     }
   }
 
@@ -121,11 +118,10 @@ class CallbackExecutorTest {
     longTask();
     CountDownLatch secondStarted = new CountDownLatch(1);
     CountDownLatch secondMayEnd = new CountDownLatch(1);
-    tasks.execute(
-        () -> {
-          secondStarted.countDown();
-          awaitLatch(secondMayEnd);
-        });
+    tasks.execute(() -> {
+      secondStarted.countDown();
+      awaitLatch(secondMayEnd);
+    });
     CompletableFuture<Thread> third = thread();
     mayEnd.countDown();
     secondStarted.await();

@@ -27,11 +27,10 @@ class CleanupTest {
 
   @Test
   void releaseByAnotherThread_duringABatch_isSentImmediately() {
-    cleanup.inBatch(
-        () -> {
-          cleanup.releaseOnce(key("batched"));
-          CompletableFuture.runAsync(() -> cleanup.releaseOnce(key("single"))).join();
-        });
+    cleanup.inBatch(() -> {
+      cleanup.releaseOnce(key("batched"));
+      CompletableFuture.runAsync(() -> cleanup.releaseOnce(key("single"))).join();
+    });
 
     assertThat(backend.releases)
         .extracting(Release::key)

@@ -58,10 +58,9 @@ class FailedStepTest implements TimeSource {
     takeAllPermits();
 
     CompletionStage<String> reply =
-        limiter.send(
-            () -> {
-              throw error;
-            });
+        limiter.send(() -> {
+          throw error;
+        });
     runtime.advance(REQUEST_TIMEOUT);
 
     assertThatThrownBy(() -> reply.toCompletableFuture().getNow("pending")).hasCause(error);

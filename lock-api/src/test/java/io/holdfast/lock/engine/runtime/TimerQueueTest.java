@@ -54,10 +54,9 @@ class TimerQueueTest {
   @Test
   void timerThatThrowsAnError_doesNotStopOthers() {
     timers.schedule(
-        timers.newTimer(
-            () -> {
-              throw new AssertionError("a task that fails");
-            }),
+        timers.newTimer(() -> {
+          throw new AssertionError("a task that fails");
+        }),
         in(5));
     timers.schedule(timers.newTimer(() -> log.add("other")), in(5));
 

@@ -163,11 +163,10 @@ final class Inspection {
       }
       if (!released.wasHeld()) {
         OtherLockType.find(admin, type, lockName)
-            .ifPresent(
-                held ->
-                    output.report(
-                        "%s. To free it, use --type %s"
-                            .formatted(Text.printable(held.description()), name(held.type()))));
+            .ifPresent(held ->
+                output.report(
+                    "%s. To free it, use --type %s"
+                        .formatted(Text.printable(held.description()), name(held.type()))));
       }
       return released.wasHeld() ? 0 : CommandException.NOT_AVAILABLE;
     }

@@ -48,17 +48,16 @@ final class JsonView {
 
   static String of(String lockName, Map<LockType, LockReport> reports) {
     List<Object> entries = new ArrayList<>();
-    reports.forEach(
-        (type, report) -> {
-          Map<String, Object> entry = lock(type, lockName);
-          entry.put("holders", report.holders().stream().map(JsonView::holder).toList());
-          entry.put(
-              "waiters",
-              report.waiters().stream().map(one -> waiter(one.owner(), one.waited(), 1)).toList());
-          entry.put("expiresInMillis", report.remaining().toMillis());
-          entry.put("highestFencingToken", report.highestFencingToken());
-          entries.add(entry);
-        });
+    reports.forEach((type, report) -> {
+      Map<String, Object> entry = lock(type, lockName);
+      entry.put("holders", report.holders().stream().map(JsonView::holder).toList());
+      entry.put(
+          "waiters",
+          report.waiters().stream().map(one -> waiter(one.owner(), one.waited(), 1)).toList());
+      entry.put("expiresInMillis", report.remaining().toMillis());
+      entry.put("highestFencingToken", report.highestFencingToken());
+      entries.add(entry);
+    });
     return GSON.toJson(Map.of("locks", entries)) + "\n";
   }
 

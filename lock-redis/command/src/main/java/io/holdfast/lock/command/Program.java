@@ -63,12 +63,11 @@ record Program(List<String> words, Map<String, String> environment) {
   private void restore(Map<String, String> ofThisJvm) {
     Map<String, String> inherited = new HashMap<>(ofThisJvm);
     ofThisJvm.keySet().removeIf(name -> !environment.containsKey(name));
-    environment.forEach(
-        (name, value) -> {
-          if (!value.equals(inherited.get(name))) {
-            ofThisJvm.put(name, value);
-          }
-        });
+    environment.forEach((name, value) -> {
+      if (!value.equals(inherited.get(name))) {
+        ofThisJvm.put(name, value);
+      }
+    });
   }
 
   /** Returns whether an executable file has its name. */

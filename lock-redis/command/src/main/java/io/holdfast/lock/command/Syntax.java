@@ -103,13 +103,12 @@ final class Syntax {
   /** The name of the lock. A program directly behind it may begin with a dash, if it exists. */
   private static PositionalParamSpec lockName(Predicate<String> isProgram) {
     return operands("0")
-        .parameterConsumer(
-            (rest, name, command) -> {
-              take(1, rest, name);
-              if (!rest.isEmpty() && rest.peek().startsWith("-") && isProgram.test(rest.peek())) {
-                take(rest.size(), rest, name);
-              }
-            })
+        .parameterConsumer((rest, name, command) -> {
+          take(1, rest, name);
+          if (!rest.isEmpty() && rest.peek().startsWith("-") && isProgram.test(rest.peek())) {
+            take(rest.size(), rest, name);
+          }
+        })
         .build();
   }
 
@@ -146,14 +145,12 @@ final class Syntax {
       spec.completionCandidates(
           () -> Stream.of(LockType.values()).map(Inspection::name).iterator());
     }
-    spec.parameterConsumer(
-        (rest, self, command) -> {
-          if (rest.isEmpty()) {
-            throw new MissingParameterException(
-                command.commandLine(), self, option + " needs a value");
-          }
-          take(1, rest, self);
-        });
+    spec.parameterConsumer((rest, self, command) -> {
+      if (rest.isEmpty()) {
+        throw new MissingParameterException(command.commandLine(), self, option + " needs a value");
+      }
+      take(1, rest, self);
+    });
     return spec.type(label.equals("FILE") ? File.class : String.class).paramLabel(label).build();
   }
 
@@ -211,9 +208,8 @@ final class Syntax {
       }
     }
     StringBuilder text = new StringBuilder();
-    sections.forEach(
-        (heading, options) ->
-            text.append('\n' + heading + ":\n").append(help.optionListExcludingGroups(options)));
+    sections.forEach((heading, options) ->
+        text.append('\n' + heading + ":\n").append(help.optionListExcludingGroups(options)));
     return text.toString();
   }
 

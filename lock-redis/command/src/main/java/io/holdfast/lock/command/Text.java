@@ -18,16 +18,15 @@ final class Text {
   static String printable(String text) {
     StringBuilder shown = new StringBuilder(text.length());
     text.codePoints()
-        .forEach(
-            c -> {
-              if (isPrintable(c)) {
-                shown.appendCodePoint(c);
-              } else if (c <= 0xFFFF) {
-                shown.append("\\u").append(Integer.toHexString(0x10000 | c), 1, 5);
-              } else {
-                shown.append("\\x{").append(Integer.toHexString(c)).append('}');
-              }
-            });
+        .forEach(c -> {
+          if (isPrintable(c)) {
+            shown.appendCodePoint(c);
+          } else if (c <= 0xFFFF) {
+            shown.append("\\u").append(Integer.toHexString(0x10000 | c), 1, 5);
+          } else {
+            shown.append("\\x{").append(Integer.toHexString(c)).append('}');
+          }
+        });
     return shown.toString();
   }
 

@@ -97,21 +97,19 @@ final class TextView {
     return Optional.ofNullable(locks.source())
         .map(source -> source.keyPrefix() + ":")
         .filter(name::startsWith)
-        .map(
-            start ->
-                "'%s' looks like a Redis key. Give only the name of the lock: the NAME in %s{NAME}"
-                    .formatted(Text.printable(name), start));
+        .map(start ->
+            "'%s' looks like a Redis key. Give only the name of the lock: the NAME in %s{NAME}"
+                .formatted(Text.printable(name), start));
   }
 
   /** Returns a warning if nothing suggests that services keep their locks here. */
   static Optional<String> wrongPlace(LockList locks) {
     return Optional.ofNullable(locks.source())
         .filter(source -> locks.isOnlyClient())
-        .map(
-            source ->
-                ("At %s, no other client uses this prefix ('%s') in this database. If services"
-                        + " run, compare the address, the database and --key-prefix with theirs")
-                    .formatted(source.address(), source.keyPrefix()));
+        .map(source ->
+            ("At %s, no other client uses this prefix ('%s') in this database. If services"
+                    + " run, compare the address, the database and --key-prefix with theirs")
+                .formatted(source.address(), source.keyPrefix()));
   }
 
   /** Describes a lock, for each type that is in use under its name. */

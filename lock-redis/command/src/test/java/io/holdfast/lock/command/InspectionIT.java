@@ -102,17 +102,16 @@ class InspectionIT {
         () -> run("ls", "kinds:").output().replaceAll(" +", " ").replaceAll("\\d+ min", "N min");
 
     eventually()
-        .untilAsserted(
-            () ->
-                assertThat(listed.call().lines())
-                    .containsExactly(
-                        "LOCK TYPE HELD BY FOR TOKEN WAITING NOTE",
-                        "kinds:foreign mutex another kind of client - - 0 set by another program;"
-                            + " never expires",
-                        "kinds:kept mutex shop@node-1:7 - - 0 kept without a lease, as by minHold"
-                            + " or lockAtLeastFor; expires in 1 h N min",
-                        "kinds:killed mutex gone:1 - - 0 not connected: killed, or ended within its"
-                            + " minimum hold time; expires in 1 h N min"));
+        .untilAsserted(() ->
+            assertThat(listed.call().lines())
+                .containsExactly(
+                    "LOCK TYPE HELD BY FOR TOKEN WAITING NOTE",
+                    "kinds:foreign mutex another kind of client - - 0 set by another program;"
+                        + " never expires",
+                    "kinds:kept mutex shop@node-1:7 - - 0 kept without a lease, as by minHold"
+                        + " or lockAtLeastFor; expires in 1 h N min",
+                    "kinds:killed mutex gone:1 - - 0 not connected: killed, or ended within its"
+                        + " minimum hold time; expires in 1 h N min"));
   }
 
   @Test
@@ -172,11 +171,10 @@ class InspectionIT {
   void show_findsTheTypeOfTheLock() throws Exception {
     try (Lease permit = client.semaphore("pool", 2).permit().acquire()) {
       eventually()
-          .untilAsserted(
-              () ->
-                  assertThat(run("show", "pool").output())
-                      .startsWith("pool (semaphore)\n  held by  shop@node-1:7  for ")
-                      .contains("fencing token " + permit.fencingToken()));
+          .untilAsserted(() ->
+              assertThat(run("show", "pool").output())
+                  .startsWith("pool (semaphore)\n  held by  shop@node-1:7  for ")
+                  .contains("fencing token " + permit.fencingToken()));
     }
   }
 

@@ -130,11 +130,10 @@ class LauncherIT {
   /** Waits for the {@link GroupWitness}, which starts after the program. */
   private void awaitWitness() {
     eventually()
-        .until(
-            () ->
-                process
-                    .descendants()
-                    .anyMatch(one -> one.info().commandLine().orElse("").contains("read line")));
+        .until(() ->
+            process
+                .descendants()
+                .anyMatch(one -> one.info().commandLine().orElse("").contains("read line")));
   }
 
   private static boolean isHeld(String lockName) {
@@ -285,14 +284,13 @@ class LauncherIT {
       eventually()
           .pollDelay(Duration.ZERO)
           .pollInterval(Duration.ofMillis(300))
-          .until(
-              () -> {
-                boolean hasArrived = folder.read("output").contains(signal.name());
-                if (!hasArrived) {
-                  kill(signal, process.pid());
-                }
-                return hasArrived;
-              });
+          .until(() -> {
+            boolean hasArrived = folder.read("output").contains(signal.name());
+            if (!hasArrived) {
+              kill(signal, process.pid());
+            }
+            return hasArrived;
+          });
     }
     folder.write("proceed", "");
 

@@ -238,15 +238,14 @@ record BlockingCall(String method, String on, Preparation preparation) {
         (clients, name) -> {
           LockClient client = clients.another().get();
           Lease held = client.lock(name + ":closed", PATIENT).acquire();
-          return ending(
-              () -> {
-                try {
-                  EngineFixture.acquiredBy(Thread.currentThread(), held);
-                  client.close();
-                } finally {
-                  Reference.reachabilityFence(held); // Otherwise it would be reported as leaked.
-                }
-              });
+          return ending(() -> {
+            try {
+              EngineFixture.acquiredBy(Thread.currentThread(), held);
+              client.close();
+            } finally {
+              Reference.reachabilityFence(held); // Otherwise it would be reported as leaked.
+            }
+          });
         });
     add(
         calls,

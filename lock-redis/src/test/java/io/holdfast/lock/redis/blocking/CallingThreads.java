@@ -141,17 +141,16 @@ final class CallingThreads implements AutoCloseable {
       client
           .lock("callback:" + System.identityHashCode(task))
           .tryAcquireAsync(Duration.ZERO)
-          .whenComplete(
-              (lease, failure) -> {
-                if (lease != null) {
-                  lease.ifPresent(Lease::releaseAsync);
-                }
-                if (Thread.currentThread() == caller) {
-                  wasTooEarly.set(true);
-                } else {
-                  task.run();
-                }
-              });
+          .whenComplete((lease, failure) -> {
+            if (lease != null) {
+              lease.ifPresent(Lease::releaseAsync);
+            }
+            if (Thread.currentThread() == caller) {
+              wasTooEarly.set(true);
+            } else {
+              task.run();
+            }
+          });
     } while (wasTooEarly.getAndSet(false));
   }
 
@@ -190,14 +189,13 @@ final class CallingThreads implements AutoCloseable {
         .atMost(Duration.ofMinutes(2))
         .pollDelay(Duration.ZERO)
         .pollInterval(fibonacci(10, MILLISECONDS))
-        .until(
-            () -> {
-              boolean hasStarted = pendingCleaners.get() == 0;
-              if (!hasStarted) {
-                System.gc();
-              }
-              return hasStarted;
-            });
+        .until(() -> {
+          boolean hasStarted = pendingCleaners.get() == 0;
+          if (!hasStarted) {
+            System.gc();
+          }
+          return hasStarted;
+        });
   }
 
   @Override

@@ -93,11 +93,10 @@ class ChangingClusterContractIT extends RedisContract {
 
   private static Object[] withRetryTime(Object[] arguments) {
     return Arrays.stream(arguments)
-        .map(
-            argument ->
-                argument instanceof LockOptions options
-                    ? options.toBuilder().retryTime(Duration.ofMinutes(1)).build()
-                    : argument)
+        .map(argument ->
+            argument instanceof LockOptions options
+                ? options.toBuilder().retryTime(Duration.ofMinutes(1)).build()
+                : argument)
         .toArray();
   }
 

@@ -53,11 +53,10 @@ final class ChaosWorker {
    */
   public static void main(String[] args) throws IOException, InterruptedException {
     LockOptions options = LockOptions.builder().leaseTime(LEASE).waitTime(WAIT).build();
-    Thread.setDefaultUncaughtExceptionHandler(
-        (thread, failure) -> {
-          failure.printStackTrace();
-          Runtime.getRuntime().halt(1); // The test would not notice the end of a single thread.
-        });
+    Thread.setDefaultUncaughtExceptionHandler((thread, failure) -> {
+      failure.printStackTrace();
+      Runtime.getRuntime().halt(1); // The test would not notice the end of a single thread.
+    });
     try (LockClient client = connect(args[0], options)) {
       ChaosWorker worker = new ChaosWorker(client, args[2]);
       SplittableRandom random = new SplittableRandom(Long.parseLong(args[1]));

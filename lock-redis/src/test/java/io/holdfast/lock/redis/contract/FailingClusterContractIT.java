@@ -62,11 +62,10 @@ class FailingClusterContractIT extends FailingMastersContract {
   private static void awaitReplicationOf(InMemoryRedis former, InMemoryRedis successor) {
     eventually().until(() -> cluster.replicasOf(successor).contains(former));
     eventually()
-        .until(
-            () ->
-                RawRedis.at(former.port())
-                    .command("INFO", "replication")
-                    .contains("master_link_status:up"));
+        .until(() ->
+            RawRedis.at(former.port())
+                .command("INFO", "replication")
+                .contains("master_link_status:up"));
   }
 
   @Override

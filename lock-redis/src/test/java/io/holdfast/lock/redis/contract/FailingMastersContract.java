@@ -126,13 +126,12 @@ abstract class FailingMastersContract extends KindsContractTest {
             new LeaseRecorder("client-" + i, history::add)
                 .record(clients.get(i).lock("fought-for", options));
         workers.add(
-            threads.submit(
-                () -> {
-                  while (!isDone.get()) {
-                    holdOnce(lock);
-                  }
-                  return null;
-                }));
+            threads.submit(() -> {
+              while (!isDone.get()) {
+                holdOnce(lock);
+              }
+              return null;
+            }));
       }
       for (int i = 0; i < FAILOVERS; i++) {
         int eventsBefore = disruptions.events();

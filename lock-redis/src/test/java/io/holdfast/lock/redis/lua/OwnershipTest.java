@@ -285,22 +285,20 @@ class OwnershipTest extends ScriptFixture {
 
   @Test
   void awaitReplicas_afterAnotherClientGotTheLock_fails() {
-    awaitReplicasAfter(
-        () -> {
-          redis.command("DEL", lock);
-          hold(b);
-        });
+    awaitReplicasAfter(() -> {
+      redis.command("DEL", lock);
+      hold(b);
+    });
 
     assertThatThrownBy(() -> acquire(a)).hasMessageContaining("no longer has the grant");
   }
 
   @Test
   void awaitReplicas_afterTheKeyGotAnotherType_fails() {
-    awaitReplicasAfter(
-        () -> {
-          redis.command("DEL", lock);
-          redis.command("RPUSH", lock, "data");
-        });
+    awaitReplicasAfter(() -> {
+      redis.command("DEL", lock);
+      redis.command("RPUSH", lock, "data");
+    });
 
     assertThatThrownBy(() -> acquire(a)).hasMessageContaining("no longer has the grant");
   }
@@ -308,14 +306,12 @@ class OwnershipTest extends ScriptFixture {
   @Test
   void awaitReplicas_forSeveralGrants_checksEachGrant() {
     List<CompletionStage<AcquireReply>> replies = new ArrayList<>();
-    awaitReplicasAfter(
-        () -> {
-          for (String name : List.of("first", "lost", "last")) {
-            replies.add(
-                client(a).acquire(Request.of("a-" + name, a.kind()).on(name).key(), listener));
-          }
-          redis.command("DEL", keyOf(a.on("lost")));
-        });
+    awaitReplicasAfter(() -> {
+      for (String name : List.of("first", "lost", "last")) {
+        replies.add(client(a).acquire(Request.of("a-" + name, a.kind()).on(name).key(), listener));
+      }
+      redis.command("DEL", keyOf(a.on("lost")));
+    });
 
     hold(a);
 

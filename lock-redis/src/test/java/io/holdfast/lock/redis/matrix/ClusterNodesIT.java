@@ -113,11 +113,10 @@ class ClusterNodesIT extends MatrixFixture {
     RawRedis.at(cluster.nodes().get(replica).port()).awaitTrackedKey();
 
     inTime()
-        .until(
-            () -> {
-              cluster.at(replica, "DEL", "holdfast:{" + name + "}");
-              return lease.state() == LeaseState.LOST;
-            });
+        .until(() -> {
+          cluster.at(replica, "DEL", "holdfast:{" + name + "}");
+          return lease.state() == LeaseState.LOST;
+        });
   }
 
   @Test
@@ -129,11 +128,10 @@ class ClusterNodesIT extends MatrixFixture {
       RawRedis.at(added.port()).awaitTrackedKey();
 
       inTime()
-          .until(
-              () -> {
-                RawRedis.at(added.port()).command("DEL", "holdfast:{" + name + "}");
-                return lease.state() == LeaseState.LOST;
-              });
+          .until(() -> {
+            RawRedis.at(added.port()).command("DEL", "holdfast:{" + name + "}");
+            return lease.state() == LeaseState.LOST;
+          });
     }
   }
 
@@ -173,11 +171,10 @@ class ClusterNodesIT extends MatrixFixture {
     cluster.promote(3 + another); // The redirect makes the client refresh its topology.
 
     inTime()
-        .untilAsserted(
-            () -> {
-              client.lock(name).acquire().release();
-              assertThat(subscriptions()).isNotEmpty().doesNotContain(leaving);
-            });
+        .untilAsserted(() -> {
+          client.lock(name).acquire().release();
+          assertThat(subscriptions()).isNotEmpty().doesNotContain(leaving);
+        });
   }
 
   /** Returns the nodes on which the client has subscribed to its own channel. */

@@ -250,18 +250,16 @@ public final class LongOutage implements AutoCloseable {
       String name = LinkedCluster.name("call-" + number, isLinked);
       unfinished.incrementAndGet();
       CompletableFuture.completedStage(KINDS.get(number / 10 % kinds))
-          .thenCompose(
-              kind ->
-                  kind.apply(client, name)
-                      .tryAcquireAsync(Duration.ofMillis(number % 3 == 0 ? 500 : 0)))
+          .thenCompose(kind ->
+              kind.apply(client, name)
+                  .tryAcquireAsync(Duration.ofMillis(number % 3 == 0 ? 500 : 0)))
           .thenCompose(lease -> lease.orElseThrow().releaseAsync())
-          .whenComplete(
-              (result, failed) -> {
-                if (failed != null && mustSucceed) {
-                  faults.add(name + ": " + failed);
-                }
-                unfinished.decrementAndGet();
-              });
+          .whenComplete((result, failed) -> {
+            if (failed != null && mustSucceed) {
+              faults.add(name + ": " + failed);
+            }
+            unfinished.decrementAndGet();
+          });
     }
 
     /** Returns whether a call for the absent server ends without waiting for a timeout. */

@@ -26,14 +26,13 @@ import org.junit.jupiter.api.condition.EnabledIf;
 class MovingToANewRedisIT {
 
   private static Settings.Builder settings(MovingHost host) {
-    return new Settings.Builder(
-        settings ->
-            RedisContract.patient()
-                .client(host.client(""))
-                .hazards(HazardPolicy.OFF)
-                .connectTimeout(settings.connectTimeout())
-                .defaultOptions(settings.options())
-                .connect());
+    return new Settings.Builder(settings ->
+        RedisContract.patient()
+            .client(host.client(""))
+            .hazards(HazardPolicy.OFF)
+            .connectTimeout(settings.connectTimeout())
+            .defaultOptions(settings.options())
+            .connect());
   }
 
   @Test

@@ -80,10 +80,8 @@ class PlannedWorkIT extends MatrixFixture {
         awaitSync(node);
         for (RealRedis other : cluster.nodes()) {
           inTime()
-              .untilAsserted(
-                  () ->
-                      assertThat(run(other, "CLUSTER NODES"))
-                          .doesNotContain("fail", "disconnected"));
+              .untilAsserted(() ->
+                  assertThat(run(other, "CLUSTER NODES")).doesNotContain("fail", "disconnected"));
         }
         service.awaitProgress();
       }

@@ -86,21 +86,19 @@ class ReassignedAddressIT extends MatrixFixture {
     await()
         .atMost(SOON)
         .ignoreExceptions()
-        .until(
-            () -> {
-              try (Lease lease = client.lock(name).tryAcquire().orElseThrow()) {
-                return at(server, "KEYS", "*").contains("{" + lease.lockName() + "}");
-              }
-            });
+        .until(() -> {
+          try (Lease lease = client.lock(name).tryAcquire().orElseThrow()) {
+            return at(server, "KEYS", "*").contains("{" + lease.lockName() + "}");
+          }
+        });
   }
 
   private static void awaitWrongPassword(LockClient client) {
     inTime()
-        .untilAsserted(
-            () ->
-                assertThatThrownBy(client.lock(LINKED)::tryAcquire)
-                    .isInstanceOf(LockUnavailableException.class)
-                    .hasMessageContaining("WRONGPASS"));
+        .untilAsserted(() ->
+            assertThatThrownBy(client.lock(LINKED)::tryAcquire)
+                .isInstanceOf(LockUnavailableException.class)
+                .hasMessageContaining("WRONGPASS"));
   }
 
   // ---- a cluster
@@ -156,10 +154,9 @@ class ReassignedAddressIT extends MatrixFixture {
     await()
         .atMost(SOON)
         .during(Duration.ofSeconds(2))
-        .untilAsserted(
-            () ->
-                assertThatThrownBy(client.lock(LINKED)::tryAcquire)
-                    .isInstanceOf(LockUnavailableException.class));
+        .untilAsserted(() ->
+            assertThatThrownBy(client.lock(LINKED)::tryAcquire)
+                .isInstanceOf(LockUnavailableException.class));
   }
 
   @Test

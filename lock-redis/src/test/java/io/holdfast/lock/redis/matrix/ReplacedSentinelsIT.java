@@ -64,11 +64,9 @@ class ReplacedSentinelsIT extends ReplicaFixture {
 
   private void awaitWarning(String text) {
     inTime()
-        .untilAsserted(
-            () ->
-                assertThat(log.soFar())
-                    .anyMatch(
-                        line -> line.contains(text) && line.contains(":" + configured.port())));
+        .untilAsserted(() ->
+            assertThat(log.soFar())
+                .anyMatch(line -> line.contains(text) && line.contains(":" + configured.port())));
   }
 
   @Test

@@ -111,12 +111,11 @@ class SentinelFailoverIT extends MatrixFixture {
           client.lock(NAME, LockOptions.builder().waitTime(Duration.ofMillis(100)).build());
 
       inTime()
-          .untilAsserted(
-              () ->
-                  assertThatThrownBy(lock::acquire)
-                      .hasMessageContaining(
-                          "no connection to redis://127.0.0.1:%s (connection refused)"
-                              .formatted(master.port())));
+          .untilAsserted(() ->
+              assertThatThrownBy(lock::acquire)
+                  .hasMessageContaining(
+                      "no connection to redis://127.0.0.1:%s (connection refused)"
+                          .formatted(master.port())));
     }
   }
 
@@ -139,11 +138,10 @@ class SentinelFailoverIT extends MatrixFixture {
       inTime().until(() -> atReplica("EXISTS", KEY).equals(":1\r\n"));
 
       inTime()
-          .until(
-              () ->
-                  RawRedis.at(sentinel.port())
-                      .command("SENTINEL", "FAILOVER", "main")
-                      .equals("+OK\r\n"));
+          .until(() ->
+              RawRedis.at(sentinel.port())
+                  .command("SENTINEL", "FAILOVER", "main")
+                  .equals("+OK\r\n"));
 
       inTime().until(() -> locksAtTheReplica(client));
       inTime().until(() -> lease.state() == LeaseState.HELD);

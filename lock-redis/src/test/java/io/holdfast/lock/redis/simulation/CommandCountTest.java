@@ -107,11 +107,10 @@ class CommandCountTest extends VirtualServerFixture {
       if (left-- > 0) {
         lock.acquireAsync()
             .thenCompose(Lease::releaseAsync)
-            .thenRun(
-                () -> {
-                  served[waiter]++;
-                  take(waiter, lock);
-                });
+            .thenRun(() -> {
+              served[waiter]++;
+              take(waiter, lock);
+            });
       }
     }
   }

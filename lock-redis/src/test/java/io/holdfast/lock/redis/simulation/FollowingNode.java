@@ -74,14 +74,13 @@ final class FollowingNode implements RedisNode, Reconnector.Owner<FollowingNode.
   private CompletionStage<Session> open() {
     VirtualNode node = new VirtualNode(machine, master.get(), text -> text);
     return node.isMaster()
-        .thenApply(
-            isMaster -> {
-              if (!isMaster) {
-                node.close();
-                throw Failures.replica(node.address());
-              }
-              return new Session(node);
-            });
+        .thenApply(isMaster -> {
+          if (!isMaster) {
+            node.close();
+            throw Failures.replica(node.address());
+          }
+          return new Session(node);
+        });
   }
 
   @Override
@@ -118,12 +117,11 @@ final class FollowingNode implements RedisNode, Reconnector.Owner<FollowingNode.
     return session
         .node()
         .run(script, keys, args)
-        .whenComplete(
-            (reply, failure) -> {
-              if (failure != null && failure.toString().contains("READONLY")) {
-                sessions.replace(session, Reason.LOST);
-              }
-            });
+        .whenComplete((reply, failure) -> {
+          if (failure != null && failure.toString().contains("READONLY")) {
+            sessions.replace(session, Reason.LOST);
+          }
+        });
   }
 
   @Override

@@ -60,9 +60,8 @@ class GrantCasesTest {
   private static Stream<String> sourcesOfBackends() {
     return Stream.of(LockBackend.class, SynchronizerBackend.class, GrantListener.class)
         .flatMap(type -> Stream.of(type.getMethods()))
-        .filter(
-            method ->
-                method.toGenericString().matches(".*(AcquireReply|BatchReply|GrantListener[,)]).*"))
+        .filter(method ->
+            method.toGenericString().matches(".*(AcquireReply|BatchReply|GrantListener[,)]).*"))
         .map(method -> method.getDeclaringClass().getSimpleName() + "." + method.getName());
   }
 

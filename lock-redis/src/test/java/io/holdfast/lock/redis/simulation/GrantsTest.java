@@ -74,11 +74,8 @@ class GrantsTest extends VirtualServerFixture {
 
   static Stream<Case> all() {
     return Stream.of(GrantWay.values())
-        .flatMap(
-            way ->
-                Stream.of(GrantKind.values())
-                    .filter(way::existsFor)
-                    .map(kind -> new Case(way, kind)));
+        .flatMap(way ->
+            Stream.of(GrantKind.values()).filter(way::existsFor).map(kind -> new Case(way, kind)));
   }
 
   static Stream<Case> notRetained() {

@@ -125,11 +125,10 @@ class MultiLockScriptTest extends VirtualServerFixture {
       int number = i;
       var unused =
           call(client, names(0, 3), 30)
-              .thenAccept(
-                  lease -> {
-                    served.add(number);
-                    lease.orElseThrow().releaseAsync();
-                  });
+              .thenAccept(lease -> {
+                served.add(number);
+                lease.orElseThrow().releaseAsync();
+              });
     }
 
     network.advance(Duration.ofSeconds(1));

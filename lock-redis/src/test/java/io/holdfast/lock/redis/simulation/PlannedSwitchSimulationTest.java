@@ -127,15 +127,14 @@ class PlannedSwitchSimulationTest {
       client
           .lock("job")
           .acquireAsync()
-          .whenComplete(
-              (lease, failure) -> {
-                if (lease == null) {
-                  acquire(client);
-                } else {
-                  granted++;
-                  holders.add(new Holder(client, lease));
-                }
-              });
+          .whenComplete((lease, failure) -> {
+            if (lease == null) {
+              acquire(client);
+            } else {
+              granted++;
+              holders.add(new Holder(client, lease));
+            }
+          });
     }
 
     /** Counts the holders, and sometimes releases one lease. Its client requests the lock again. */

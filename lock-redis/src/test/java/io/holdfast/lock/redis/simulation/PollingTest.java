@@ -200,11 +200,10 @@ class PollingTest extends VirtualServerFixture {
   private static void takeTurns(DistributedLock lock, int[] turns, int client) {
     lock.acquireAsync()
         .thenCompose(Lease::releaseAsync)
-        .thenRun(
-            () -> {
-              turns[client]++;
-              takeTurns(lock, turns, client);
-            });
+        .thenRun(() -> {
+          turns[client]++;
+          takeTurns(lock, turns, client);
+        });
   }
 
   @Test

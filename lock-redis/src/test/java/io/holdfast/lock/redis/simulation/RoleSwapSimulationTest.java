@@ -117,15 +117,14 @@ class RoleSwapSimulationTest {
       client
           .lock("job")
           .acquireAsync()
-          .whenComplete(
-              (lease, failure) -> {
-                if (lease == null) {
-                  acquire(client);
-                } else {
-                  granted++;
-                  holders.add(new Holder(client, lease));
-                }
-              });
+          .whenComplete((lease, failure) -> {
+            if (lease == null) {
+              acquire(client);
+            } else {
+              granted++;
+              holders.add(new Holder(client, lease));
+            }
+          });
     }
 
     private record Holder(LockClient client, Lease lease) {}

@@ -108,10 +108,9 @@ final class VirtualNode implements RedisNode {
   CompletionStage<Boolean> isMaster() {
     return commands
         .request("ROLE")
-        .thenApply(
-            reply ->
-                ((Reply.Aggregate) reply).elements().get(0) instanceof Reply.Bulk role
-                    && role.text().toString().equals("master"));
+        .thenApply(reply ->
+            ((Reply.Aggregate) reply).elements().get(0) instanceof Reply.Bulk role
+                && role.text().toString().equals("master"));
   }
 
   @Override
@@ -138,14 +137,13 @@ final class VirtualNode implements RedisNode {
   @Override
   public void listen(String channel, Consumer<String> onMessage, Runnable onSubscribed) {
     Wire messages =
-        new Wire(
-            reply -> {
-              if (((Reply.Aggregate) reply).elements().get(2) instanceof Reply.Bulk message) {
-                onMessage.accept(message.text().toString());
-              } else {
-                onSubscribed.run();
-              }
-            });
+        new Wire(reply -> {
+          if (((Reply.Aggregate) reply).elements().get(2) instanceof Reply.Bulk message) {
+            onMessage.accept(message.text().toString());
+          } else {
+            onSubscribed.run();
+          }
+        });
     messages.send("SUBSCRIBE", channel);
   }
 
@@ -154,19 +152,17 @@ final class VirtualNode implements RedisNode {
   public boolean watch(Consumer<String> onChanged) {
     if (hasTracking) {
       Wire changes =
-          new Wire(
-              reply -> {
-                if (((Reply.Aggregate) reply).elements().get(2) instanceof Reply.Aggregate keys) {
-                  keys.elements()
-                      .forEach(key -> onChanged.accept(((Reply.Bulk) key).text().toString()));
-                }
-              });
+          new Wire(reply -> {
+            if (((Reply.Aggregate) reply).elements().get(2) instanceof Reply.Aggregate keys) {
+              keys.elements()
+                  .forEach(key -> onChanged.accept(((Reply.Bulk) key).text().toString()));
+            }
+          });
       changes
           .request("CLIENT", "ID")
           .thenApply(id -> numbers(id).get(0).toString())
-          .thenAccept(
-              id ->
-                  commands.request("CLIENT", "TRACKING", "ON", "REDIRECT", id, "OPTIN", "NOLOOP"));
+          .thenAccept(id ->
+              commands.request("CLIENT", "TRACKING", "ON", "REDIRECT", id, "OPTIN", "NOLOOP"));
       changes.send("SUBSCRIBE", "__redis__:invalidate");
     }
     return hasTracking;

@@ -31,11 +31,10 @@ class WaiterOrderTest extends VirtualServerFixture {
           .get(clientOfEachWaiter.charAt(i) - '0')
           .lock(NAME)
           .acquireAsync()
-          .thenAccept(
-              lease -> {
-                order.add(number);
-                lease.releaseAsync();
-              });
+          .thenAccept(lease -> {
+            order.add(number);
+            lease.releaseAsync();
+          });
       network.advance(Duration.ofMillis(1));
     }
 

@@ -155,12 +155,11 @@ final class LockScripts {
         server.messages().stream()
             .map(GrantMessage::parse)
             // Only a time in the future matters: no client trusts it.
-            .map(
-                m ->
-                    new GrantMessage(
-                        Math.max(0, m.fencingToken() - firstToken),
-                        Math.max(0, m.sentAtMicros() - now),
-                        m.token()))
+            .map(m ->
+                new GrantMessage(
+                    Math.max(0, m.fencingToken() - firstToken),
+                    Math.max(0, m.sentAtMicros() - now),
+                    m.token()))
             .toList());
   }
 

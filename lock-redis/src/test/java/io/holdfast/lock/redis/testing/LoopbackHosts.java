@@ -29,10 +29,9 @@ public final class LoopbackHosts extends AddressResolverGroup<InetSocketAddress>
 
   /** Returns a name service that implements only the lookup that Lettuce uses. */
   public static LoopbackHosts firstAddressOnly() {
-    return new LoopbackHosts(
-        () -> {
-          throw new UnsupportedOperationException();
-        });
+    return new LoopbackHosts(() -> {
+      throw new UnsupportedOperationException();
+    });
   }
 
   @Override

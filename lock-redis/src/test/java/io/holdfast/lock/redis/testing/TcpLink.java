@@ -117,12 +117,11 @@ public final class TcpLink implements AutoCloseable {
     ServerSocket bound = bind(100);
     listener = bound;
     acceptor =
-        start(
-            () -> {
-              while (!bound.isClosed()) {
-                accept(bound);
-              }
-            });
+        start(() -> {
+          while (!bound.isClosed()) {
+            accept(bound);
+          }
+        });
   }
 
   private void accept(ServerSocket bound) {
@@ -147,20 +146,19 @@ public final class TcpLink implements AutoCloseable {
   private void forward(Socket from, Socket to) throws IOException {
     to.setTcpNoDelay(true);
     InputStream in = from.getInputStream();
-    start(
-        () -> {
-          byte[] buffer = new byte[8_192];
-          try {
-            for (int length; (length = in.read(buffer)) >= 0; ) {
-              if (!silent.contains(from)) {
-                to.getOutputStream().write(buffer, 0, length);
-              }
-            }
-          } catch (IOException closed) {
-            // Ends like a connection that was closed in order.
+    start(() -> {
+      byte[] buffer = new byte[8_192];
+      try {
+        for (int length; (length = in.read(buffer)) >= 0; ) {
+          if (!silent.contains(from)) {
+            to.getOutputStream().write(buffer, 0, length);
           }
-          end(from, to);
-        });
+        }
+      } catch (IOException closed) {
+        // Ends like a connection that was closed in order.
+      }
+      end(from, to);
+    });
   }
 
   private void end(Socket one, Socket other) {

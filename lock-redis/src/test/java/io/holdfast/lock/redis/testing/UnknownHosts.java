@@ -40,14 +40,13 @@ public final class UnknownHosts extends AddressResolverGroup<InetSocketAddress> 
       @Override
       protected void doResolveAll(String name, Promise<List<InetAddress>> addresses) {
         Promise<InetAddress> first = executor().newPromise();
-        first.addListener(
-            done -> {
-              if (done.isSuccess()) {
-                addresses.setSuccess(List.of(first.getNow()));
-              } else {
-                addresses.setFailure(done.cause());
-              }
-            });
+        first.addListener(done -> {
+          if (done.isSuccess()) {
+            addresses.setSuccess(List.of(first.getNow()));
+          } else {
+            addresses.setFailure(done.cause());
+          }
+        });
         doResolve(name, first);
       }
     }.asAddressResolver();

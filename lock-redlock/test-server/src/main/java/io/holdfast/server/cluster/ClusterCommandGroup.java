@@ -107,11 +107,10 @@ final class ClusterCommandGroup {
 
   /** Returns the commands of a server outside of a cluster. */
   static List<CommandSpec> disabled() {
-    return declarations(
-        name ->
-            call -> {
-              throw new CommandError("ERR This instance has cluster support disabled");
-            });
+    return declarations(name ->
+        call -> {
+          throw new CommandError("ERR This instance has cluster support disabled");
+        });
   }
 
   private static List<CommandSpec> declarations(Function<String, CommandHandler> handlers) {

@@ -167,11 +167,10 @@ final class InspectCommands {
     Map<String, Integer> ports = ports(node.address());
     reply.map((node.hostname().isEmpty() ? 6 : 7) + ports.size());
     field(reply, "id", node.id());
-    ports.forEach(
-        (name, port) -> {
-          reply.bulk(name);
-          reply.integer(port);
-        });
+    ports.forEach((name, port) -> {
+      reply.bulk(name);
+      reply.integer(port);
+    });
     field(reply, "ip", node.address().ip());
     field(reply, "endpoint", cluster.endpoint(node));
     if (!node.hostname().isEmpty()) {

@@ -72,11 +72,9 @@ final class NodeCommands {
 
   private static long port(Call call, int index, String kind) {
     OptionalLong port = Numbers.parseLong(call.arg(index));
-    return port.orElseThrow(
-        () ->
-            new CommandError(
-                "ERR Invalid TCP %s port specified: %s"
-                    .formatted(kind, call.arg(index).toLatin1())));
+    return port.orElseThrow(() ->
+        new CommandError(
+            "ERR Invalid TCP %s port specified: %s".formatted(kind, call.arg(index).toLatin1())));
   }
 
   private void forget(Call call) {

@@ -100,21 +100,19 @@ final class SlotCommands {
 
   private void assign(Call call, BitSet chosen) {
     chosen.stream()
-        .forEach(
-            slot -> {
-              slots.importing().remove(slot);
-              slots.assign(slot, cluster.nodes().myself());
-            });
+        .forEach(slot -> {
+          slots.importing().remove(slot);
+          slots.assign(slot, cluster.nodes().myself());
+        });
     done(call);
   }
 
   private void free(Call call, BitSet chosen) {
     chosen.stream()
-        .forEach(
-            slot -> {
-              slots.importing().remove(slot);
-              slots.free(slot);
-            });
+        .forEach(slot -> {
+          slots.importing().remove(slot);
+          slots.free(slot);
+        });
     done(call);
   }
 

@@ -25,11 +25,10 @@ public final class Recording implements AutoCloseable {
   }
 
   private void withMonitors(Consumer<Monitors> task) {
-    server.call(
-        () -> {
-          task.accept(((Engine) server.service()).monitors());
-          return true;
-        });
+    server.call(() -> {
+      task.accept(((Engine) server.service()).monitors());
+      return true;
+    });
   }
 
   private void add(Bytes[] args) {

@@ -58,20 +58,18 @@ record RunningServer(
    * Requests a shutdown with the options of {@code shutdown-on-sigterm}. The server may continue.
    */
   void shutDown(List<String> options) {
-    server.call(
-        () -> {
-          Objects.requireNonNull(shutdown).ask(options);
-          return true;
-        });
+    server.call(() -> {
+      Objects.requireNonNull(shutdown).ask(options);
+      return true;
+    });
   }
 
   /** Crashes it like a signal that another process has sent, with a report. */
   void crash(int signal) {
-    server.call(
-        () -> {
-          Objects.requireNonNull(crash).signalled(signal, 0);
-          return true;
-        });
+    server.call(() -> {
+      Objects.requireNonNull(crash).signalled(signal, 0);
+      return true;
+    });
   }
 
   /** Logs what the server's thread does if that takes longer than {@code watchdog-period}. */

@@ -84,11 +84,10 @@ final class SentinelProcessEnvironment implements SentinelEnvironment {
 
   private void tell(Process done, Consumer<@Nullable Integer> ended) {
     Integer status = done.exitValue() > SIGNALLED ? null : done.exitValue();
-    server.call(
-        () -> {
-          ended.accept(status);
-          return true;
-        });
+    server.call(() -> {
+      ended.accept(status);
+      return true;
+    });
   }
 
   private record Script(Process process, CompletableFuture<Void> told) implements Running {

@@ -72,17 +72,15 @@ public final class Snapshot {
     Restoring restoring = new Restoring(engine.internalClient(CLIENT), new ArrayList<>());
     engine
         .unit()
-        .run(
-            () -> {
-              restoring.accepted("FLUSHALL");
-              restoring.accepted("FUNCTION", "RESTORE", functions, "FLUSH");
-              for (Key key : keys) {
-                if (restoring.accepted("SELECT", key.database)) {
-                  restoring.accepted(
-                      "RESTORE", key.name, key.expireAtMillis, key.payload, "ABSTTL");
-                }
-              }
-            });
+        .run(() -> {
+          restoring.accepted("FLUSHALL");
+          restoring.accepted("FUNCTION", "RESTORE", functions, "FLUSH");
+          for (Key key : keys) {
+            if (restoring.accepted("SELECT", key.database)) {
+              restoring.accepted("RESTORE", key.name, key.expireAtMillis, key.payload, "ABSTTL");
+            }
+          }
+        });
     return restoring.rejections;
   }
 

@@ -110,16 +110,15 @@ public final class CommandExecutor {
   /** Replays a command from the append-only file: counts changes, but propagates nothing. */
   public void replay(Session session, CommandSpec spec, Bytes[] args) {
     int mark = session.out().mark();
-    unit.run(
-        () -> {
-          Call call = new Call(context, session, spec, args, session.out(), false);
-          try {
-            spec.run(call);
-            metrics.stats().changed(call.dirty());
-          } catch (CommandError e) {
-            LOG.log(System.Logger.Level.DEBUG, "Replayed command {0} failed", spec.name());
-          }
-        });
+    unit.run(() -> {
+      Call call = new Call(context, session, spec, args, session.out(), false);
+      try {
+        spec.run(call);
+        metrics.stats().changed(call.dirty());
+      } catch (CommandError e) {
+        LOG.log(System.Logger.Level.DEBUG, "Replayed command {0} failed", spec.name());
+      }
+    });
     session.out().reset(mark);
   }
 }

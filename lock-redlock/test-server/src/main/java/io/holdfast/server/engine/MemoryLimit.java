@@ -83,10 +83,8 @@ final class MemoryLimit {
     long began = host.nanoTime() - metrics.latency().freeingNanos();
     boolean[] evicting = {true};
     while (evicting[0] && memory.isFull()) {
-      unit.run(
-          () ->
-              evicting[0] =
-                  eviction.evictOne(policy, Math.toIntExact(config.maxMemorySamples.get())));
+      unit.run(() ->
+          evicting[0] = eviction.evictOne(policy, Math.toIntExact(config.maxMemorySamples.get())));
     }
     long took = host.nanoTime() + metrics.latency().freeingNanos() - began;
     metrics.latency().record("eviction-cycle", took, keyspace.nowMillis());

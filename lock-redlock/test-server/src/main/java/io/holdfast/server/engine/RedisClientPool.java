@@ -47,14 +47,13 @@ public final class RedisClientPool {
   private void closeIdle() {
     long now = host.nanoTime();
     idle.values()
-        .removeIf(
-            kept -> {
-              boolean isOver = now - kept.sinceNanos() > IDLE.toNanos();
-              if (isOver) {
-                kept.link().close();
-              }
-              return isOver;
-            });
+        .removeIf(kept -> {
+          boolean isOver = now - kept.sinceNanos() > IDLE.toNanos();
+          if (isOver) {
+            kept.link().close();
+          }
+          return isOver;
+        });
     watched = !idle.isEmpty();
     if (watched) {
       host.after(ROUND, this::closeIdle);

@@ -461,12 +461,11 @@ public final class Database {
             due.add(node.key());
           }
         });
-    partlyExpiring.few(
-        entry -> {
-          if (hasDueField(entry)) {
-            due.add(entry.key());
-          }
-        });
+    partlyExpiring.few(entry -> {
+      if (hasDueField(entry)) {
+        due.add(entry.key());
+      }
+    });
     return due;
   }
 

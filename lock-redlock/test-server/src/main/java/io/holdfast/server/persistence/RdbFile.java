@@ -98,11 +98,10 @@ final class RdbFile {
 
   /** Writes it while nothing else happens. */
   void save() throws IOException {
-    replaceBy(
-        file -> {
-          SnapshotWriter.atOnce(context, begin(file));
-          host.sleep(config.rdb.timeToSave(keyspace.size()));
-        });
+    replaceBy(file -> {
+      SnapshotWriter.atOnce(context, begin(file));
+      host.sleep(config.rdb.timeToSave(keyspace.size()));
+    });
   }
 
   /** Replaces the RDB file with new content. */

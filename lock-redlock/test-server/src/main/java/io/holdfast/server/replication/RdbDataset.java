@@ -158,12 +158,11 @@ public final class RdbDataset implements Dataset {
       throw e;
     }
     RedisLog.NOTICE.log("MASTER <-> REPLICA sync: Swapping active DB with loaded DB");
-    unit.run(
-        () -> {
-          clear();
-          keyspace.replaceWith(loaded);
-          codes.forEach(this::addFunction);
-        });
+    unit.run(() -> {
+      clear();
+      keyspace.replaceWith(loaded);
+      codes.forEach(this::addFunction);
+    });
     RedisLog.NOTICE.log("MASTER <-> REPLICA sync: Discarding old DB in background");
     unit.replaced();
     return rest;

@@ -226,11 +226,10 @@ final class Replica {
     raw(piece);
     session
         .replication()
-        .onOutputDrained(
-            () -> {
-              session.replication().onOutputDrained(null);
-              whenTaken.run();
-            });
+        .onOutputDrained(() -> {
+          session.replication().onOutputDrained(null);
+          whenTaken.run();
+        });
     session.outputReady();
   }
 

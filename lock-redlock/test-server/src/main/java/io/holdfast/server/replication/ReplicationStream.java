@@ -39,12 +39,11 @@ final class ReplicationStream {
     this.config = config;
     this.audience = audience;
     this.history = new ReplicationHistory(random);
-    config.replication.backlogBytes.onChange(
-        bytes -> {
-          if (backlog != null) {
-            backlog.resize(bytes);
-          }
-        });
+    config.replication.backlogBytes.onChange(bytes -> {
+      if (backlog != null) {
+        backlog.resize(bytes);
+      }
+    });
   }
 
   ReplicationHistory history() {

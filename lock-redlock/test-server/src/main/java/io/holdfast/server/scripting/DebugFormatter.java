@@ -47,14 +47,13 @@ final class DebugFormatter {
     StringBuilder list = new StringBuilder();
     StringBuilder pairs = new StringBuilder();
     double[] next = {1};
-    table.forEach(
-        (key, value) -> {
-          String separator = pairs.isEmpty() ? "" : "; ";
-          String shown = of(value, depth);
-          next[0] = key instanceof Double index && index == next[0] ? index + 1 : Double.NaN;
-          list.append(separator).append(shown);
-          pairs.append(separator).append('[').append(of(key, depth)).append("]=").append(shown);
-        });
+    table.forEach((key, value) -> {
+      String separator = pairs.isEmpty() ? "" : "; ";
+      String shown = of(value, depth);
+      next[0] = key instanceof Double index && index == next[0] ? index + 1 : Double.NaN;
+      list.append(separator).append(shown);
+      pairs.append(separator).append('[').append(of(key, depth)).append("]=").append(shown);
+    });
     return "{" + (Double.isNaN(next[0]) ? pairs : list) + "}";
   }
 

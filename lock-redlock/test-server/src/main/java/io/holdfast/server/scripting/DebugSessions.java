@@ -80,11 +80,10 @@ final class DebugSessions {
     Debugger debugger = new Debugger(session, runner, scripts.lua(), source);
     CommandSpec watched =
         command(call.spec().name(), -3)
-            .handler(
-                inner -> {
-                  int keys = ScriptCommandGroup.keyCount(inner);
-                  scripts.runWatched(inner, debugger, keys, readOnly);
-                });
+            .handler(inner -> {
+              int keys = ScriptCommandGroup.keyCount(inner);
+              scripts.runWatched(inner, debugger, keys, readOnly);
+            });
     RespWriter reply = new RespWriter();
     reply.resp3(session.out().isResp3());
     runner.debug(debugger, () -> executor.runInside(session, watched, call.args(), reply));

@@ -286,9 +286,8 @@ final class Debugger implements LineHook {
       return;
     }
     List<DebugFrame.Local> locals = calls.get(0).locals();
-    locals.forEach(
-        local ->
-            sayAtMost("<value> %s = %s".formatted(local.name(), DebugFormatter.of(local.value()))));
+    locals.forEach(local ->
+        sayAtMost("<value> %s = %s".formatted(local.name(), DebugFormatter.of(local.value()))));
     if (locals.isEmpty()) {
       say("No local variables in the current context.");
     }

@@ -308,10 +308,8 @@ final class FunctionCommands {
     Bytes wanted = pattern;
     List<FunctionLibrary> libraries =
         functions.libraries().stream()
-            .filter(
-                one ->
-                    wanted == null
-                        || Glob.matches(wanted, Bytes.fromLatin1(one.name()).toLowerCase()))
+            .filter(one ->
+                wanted == null || Glob.matches(wanted, Bytes.fromLatin1(one.name()).toLowerCase()))
             .toList();
     call.reply().array(libraries.size());
     for (FunctionLibrary library : libraries) {

@@ -137,13 +137,12 @@ final class LuaToReply {
 
   private void pairs(LuaTable table, boolean map, int place) {
     List<Object> elements = new ArrayList<>();
-    table.forEach(
-        (key, value) -> {
-          elements.add(key);
-          if (map) {
-            elements.add(value);
-          }
-        });
+    table.forEach((key, value) -> {
+      elements.add(key);
+      if (map) {
+        elements.add(value);
+      }
+    });
     if (map) {
       reply.map(elements.size() / 2);
     } else {

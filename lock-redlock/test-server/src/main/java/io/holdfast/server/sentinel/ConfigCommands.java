@@ -115,22 +115,20 @@ final class ConfigCommands {
     sentinel
         .settings()
         .shown()
-        .forEach(
-            (option, value) -> {
-              if (Glob.matches(pattern, Bytes.of(option))) {
-                found.put(option, value);
-              }
-            });
+        .forEach((option, value) -> {
+          if (Glob.matches(pattern, Bytes.of(option))) {
+            found.put(option, value);
+          }
+        });
     writeMap(call, found);
   }
 
   private static void writeMap(Call call, Map<String, String> entries) {
     call.reply().map(entries.size());
-    entries.forEach(
-        (key, value) -> {
-          call.reply().bulk(key);
-          call.reply().bulk(Bytes.fromLatin1(value));
-        });
+    entries.forEach((key, value) -> {
+      call.reply().bulk(key);
+      call.reply().bulk(Bytes.fromLatin1(value));
+    });
   }
 
   private void setConfig(Call call) {

@@ -62,11 +62,10 @@ final class InstanceFields {
       of.add(other);
     }
     reply.map(of.fields.size());
-    of.fields.forEach(
-        (field, value) -> {
-          reply.bulk(field);
-          reply.bulk(Bytes.fromLatin1(value.toString()));
-        });
+    of.fields.forEach((field, value) -> {
+      reply.bulk(field);
+      reply.bulk(Bytes.fromLatin1(value.toString()));
+    });
   }
 
   private void add(RedisInstance reporting) {

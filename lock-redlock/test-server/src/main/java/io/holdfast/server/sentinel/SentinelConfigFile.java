@@ -52,13 +52,12 @@ final class SentinelConfigFile {
     sentinel
         .settings()
         .shown()
-        .forEach(
-            (option, value) -> {
-              boolean isUsual = value.equals(usual.get(option));
-              if (SentinelSettings.isChoice(option) == choices && (choices || !isUsual)) {
-                lines.add(new Line("sentinel " + option + " " + word(value), !isUsual));
-              }
-            });
+        .forEach((option, value) -> {
+          boolean isUsual = value.equals(usual.get(option));
+          if (SentinelSettings.isChoice(option) == choices && (choices || !isUsual)) {
+            lines.add(new Line("sentinel " + option + " " + word(value), !isUsual));
+          }
+        });
   }
 
   private static void add(List<Line> lines, String text) {

@@ -211,13 +211,12 @@ public final class VirtualDisk implements Disk {
   @Override
   public void rename(String from, String to) throws IOException {
     file(from);
-    change(
-        table -> {
-          VirtualFile file = table.remove(from);
-          if (file != null) {
-            table.put(to, file);
-          }
-        });
+    change(table -> {
+      VirtualFile file = table.remove(from);
+      if (file != null) {
+        table.put(to, file);
+      }
+    });
   }
 
   @Override

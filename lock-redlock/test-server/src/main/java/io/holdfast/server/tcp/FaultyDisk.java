@@ -185,17 +185,16 @@ final class FaultyDisk implements Disk {
     @Override
     public void syncBehind(Consumer<@Nullable IOException> done) {
       long size = file.size();
-      file.syncBehind(
-          failure -> {
-            if (trouble != null) {
-              done.accept(new IOException(trouble));
-              return;
-            }
-            if (failure == null) {
-              isSynced(size);
-            }
-            done.accept(failure);
-          });
+      file.syncBehind(failure -> {
+        if (trouble != null) {
+          done.accept(new IOException(trouble));
+          return;
+        }
+        if (failure == null) {
+          isSynced(size);
+        }
+        done.accept(failure);
+      });
     }
 
     private void isSynced(long size) {

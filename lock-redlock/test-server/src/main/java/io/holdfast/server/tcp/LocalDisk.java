@@ -69,12 +69,11 @@ final class LocalDisk implements Disk, AutoCloseable {
   private Executor behind() {
     if (behind == null) {
       behind =
-          Executors.newSingleThreadExecutor(
-              task -> {
-                Thread thread = new Thread(task, "holdfast-server-disk");
-                thread.setDaemon(true);
-                return thread;
-              });
+          Executors.newSingleThreadExecutor(task -> {
+            Thread thread = new Thread(task, "holdfast-server-disk");
+            thread.setDaemon(true);
+            return thread;
+          });
     }
     return behind;
   }

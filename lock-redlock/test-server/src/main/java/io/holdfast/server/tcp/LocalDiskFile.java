@@ -64,11 +64,10 @@ final class LocalDiskFile implements DiskFile {
   public void syncBehind(Consumer<@Nullable IOException> done) {
     behind
         .get()
-        .execute(
-            () -> {
-              IOException failure = failureOfSync();
-              engine.execute(() -> done.accept(failure));
-            });
+        .execute(() -> {
+          IOException failure = failureOfSync();
+          engine.execute(() -> done.accept(failure));
+        });
   }
 
   private @Nullable IOException failureOfSync() {

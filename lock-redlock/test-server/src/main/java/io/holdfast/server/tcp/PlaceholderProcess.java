@@ -18,12 +18,11 @@ final class PlaceholderProcess implements Child {
     this.told =
         process
             .onExit()
-            .thenAccept(
-                done -> {
-                  if (!unwanted && done.exitValue() > SIGNALLED) {
-                    server.execute(() -> killed.accept(done.exitValue() - SIGNALLED));
-                  }
-                });
+            .thenAccept(done -> {
+              if (!unwanted && done.exitValue() > SIGNALLED) {
+                server.execute(() -> killed.accept(done.exitValue() - SIGNALLED));
+              }
+            });
   }
 
   @Override

@@ -204,14 +204,13 @@ public final class TcpServer implements AutoCloseable {
 
   /** Sets the server's clocks forward and, unless it is stopped, runs what has become due. */
   public void advance(Duration time) {
-    call(
-        () -> {
-          host.advance(time);
-          if (isServing()) {
-            host.runDueTimers();
-          }
-          return true;
-        });
+    call(() -> {
+      host.advance(time);
+      if (isServing()) {
+        host.runDueTimers();
+      }
+      return true;
+    });
   }
 
   /** Returns whether the thread is to end. */
@@ -245,14 +244,13 @@ public final class TcpServer implements AutoCloseable {
 
   /** Applies a fault of the clocks or the disk. Other faults have no effect here. */
   public void inject(ServerFault fault) {
-    callUnlessEnded(
-        () -> {
-          try {
-            host.inject(fault);
-          } catch (IOException e) {
-            throw new UncheckedIOException("Cannot inject '" + fault + "'", e);
-          }
-        });
+    callUnlessEnded(() -> {
+      try {
+        host.inject(fault);
+      } catch (IOException e) {
+        throw new UncheckedIOException("Cannot inject '" + fault + "'", e);
+      }
+    });
   }
 
   /** Ends a fault of the clocks or the disk. */
@@ -262,13 +260,12 @@ public final class TcpServer implements AutoCloseable {
 
   private void callUnlessEnded(Runnable task) {
     if (thread.isAlive()) {
-      call(
-          () -> {
-            if (selector.isOpen()) {
-              task.run();
-            }
-            return true;
-          });
+      call(() -> {
+        if (selector.isOpen()) {
+          task.run();
+        }
+        return true;
+      });
     }
   }
 

@@ -200,9 +200,8 @@ class ServerArchitectureTest {
       public void check(JavaClass type, ConditionEvents events) {
         Stream<JavaClass> inMembers =
             type.getAllMembers().stream()
-                .filter(
-                    member ->
-                        !Collections.disjoint(member.getModifiers(), Set.of(PUBLIC, PROTECTED)))
+                .filter(member ->
+                    !Collections.disjoint(member.getModifiers(), Set.of(PUBLIC, PROTECTED)))
                 .flatMap(member -> member.getAllInvolvedRawTypes().stream());
         Stream.concat(
                 inMembers,

@@ -11,9 +11,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import redis.clients.jedis.DefaultJedisClientConfig;
 import redis.clients.jedis.HostAndPort;
-import redis.clients.jedis.JedisClientConfig;
 import redis.clients.jedis.RedisSentinelClient;
 
 /** Lettuce and Jedis find the primary through embedded Sentinels, also after a failover. */
@@ -47,6 +45,9 @@ class SentinelClientsIT {
         topology.sentinels().stream()
             .map(sentinel -> new HostAndPort("127.0.0.1", sentinel.port()))
             .collect(Collectors.toSet());
-    return RedisSentinelClient.builder().masterName(topology.masterName()).sentinels(sentinels).build();
+    return RedisSentinelClient.builder()
+        .masterName(topology.masterName())
+        .sentinels(sentinels)
+        .build();
   }
 }

@@ -137,9 +137,8 @@ class ClusterSimulationTest {
           .flatMap(String::lines)
           .filter(line -> line.contains("myself,master"))
           .map(line -> line.split(" ", -1))
-          .forEach(
-              fields ->
-                  mastersByEpoch.computeIfAbsent(fields[6], any -> new HashSet<>()).add(fields[0]));
+          .forEach(fields ->
+              mastersByEpoch.computeIfAbsent(fields[6], any -> new HashSet<>()).add(fields[0]));
     }
 
     // ---- load
@@ -206,12 +205,11 @@ class ClusterSimulationTest {
 
     List<String> lost() {
       return replicatedKeys.stream()
-          .filter(
-              key ->
-                  cluster
-                      .nodes()
-                      .mapToObj(node -> cluster.line(node, "EXISTS " + key))
-                      .noneMatch(":1\r\n"::equals))
+          .filter(key ->
+              cluster
+                  .nodes()
+                  .mapToObj(node -> cluster.line(node, "EXISTS " + key))
+                  .noneMatch(":1\r\n"::equals))
           .toList();
     }
   }

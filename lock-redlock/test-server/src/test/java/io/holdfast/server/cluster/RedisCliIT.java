@@ -88,13 +88,12 @@ class RedisCliIT {
 
   /** Waits until {@code redis-cli --cluster check} reports no errors, and the given texts. */
   private void awaitCheck(String... parts) {
-    MixedCluster.eventually(
-        () -> {
-          String found = check();
-          return !found.contains("[ERR]")
-              && !found.contains("[WARNING]")
-              && Stream.of(parts).allMatch(found::contains);
-        });
+    MixedCluster.eventually(() -> {
+      String found = check();
+      return !found.contains("[ERR]")
+          && !found.contains("[WARNING]")
+          && Stream.of(parts).allMatch(found::contains);
+    });
   }
 
   private String check() {

@@ -81,10 +81,9 @@ class ClusterDifferentialIT {
       await()
           .atMost(Duration.ofMinutes(1))
           .pollInterval(Duration.ofMillis(10))
-          .until(
-              () ->
-                  client.command("CLUSTER", "INFO").contains("cluster_state:ok")
-                      && client.command("CLUSTER", "LINKS").startsWith("*2"));
+          .until(() ->
+              client.command("CLUSTER", "INFO").contains("cluster_state:ok")
+                  && client.command("CLUSTER", "LINKS").startsWith("*2"));
     }
   }
 

@@ -57,11 +57,10 @@ class CompatibilityIT {
       }
     }
     StringBuilder text = new StringBuilder("\n| group | commands |\n|---|---|\n");
-    byGroup.forEach(
-        (group, commands) -> {
-          commands.sort(null);
-          text.append("| %s | %s |\n".formatted(group, String.join(" ", commands)));
-        });
+    byGroup.forEach((group, commands) -> {
+      commands.sort(null);
+      text.append("| %s | %s |\n".formatted(group, String.join(" ", commands)));
+    });
     return text.toString();
   }
 

@@ -40,16 +40,14 @@ class LaterVersionsIT {
     boolean isReal = WORDED_AS_RECORDED.contains(version) && RealRedis.isAtLeast(version);
     Stream<DynamicNode> files =
         children(directory).stream()
-            .map(
-                file ->
-                    dynamicContainer(
-                        file.getFileName().toString(),
-                        Transcript.in(file).stream()
-                            .flatMap(
-                                one ->
-                                    isReal
-                                        ? Stream.of(test(version, one), realTest(one))
-                                        : Stream.of(test(version, one)))));
+            .map(file ->
+                dynamicContainer(
+                    file.getFileName().toString(),
+                    Transcript.in(file).stream()
+                        .flatMap(one ->
+                            isReal
+                                ? Stream.of(test(version, one), realTest(one))
+                                : Stream.of(test(version, one)))));
     return dynamicContainer(version, files);
   }
 

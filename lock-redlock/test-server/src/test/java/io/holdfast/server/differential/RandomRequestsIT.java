@@ -60,10 +60,9 @@ class RandomRequestsIT {
     groups.add("any");
     return Seeds.usually(1)
         .boxed()
-        .flatMap(
-            seed ->
-                groups.stream()
-                    .map(group -> dynamicTest(group + ", seed " + seed, () -> play(group, seed))));
+        .flatMap(seed ->
+            groups.stream()
+                .map(group -> dynamicTest(group + ", seed " + seed, () -> play(group, seed))));
   }
 
   private static void play(String group, long seed) {
@@ -91,12 +90,10 @@ class RandomRequestsIT {
 
   private static String text(List<List<String>> requests) {
     return requests.stream()
-        .map(
-            request ->
-                request.stream()
-                    .map(
-                        arg -> arg.matches("[^\\s\"'\\\\]+") ? arg : Bytes.fromLatin1(arg).quoted())
-                    .collect(Collectors.joining(" ")))
+        .map(request ->
+            request.stream()
+                .map(arg -> arg.matches("[^\\s\"'\\\\]+") ? arg : Bytes.fromLatin1(arg).quoted())
+                .collect(Collectors.joining(" ")))
         .collect(Collectors.joining("\n"));
   }
 

@@ -93,12 +93,11 @@ final class SequenceRunner implements AutoCloseable {
     }
     if (!configuration.isEmpty()) {
       Map<String, String> changed = configuration();
-      configuration.forEach(
-          (name, value) -> {
-            if (!value.equals(changed.get(name))) {
-              assertThat(admin.command("CONFIG", "SET", name, value)).as(name).startsWith("+OK");
-            }
-          });
+      configuration.forEach((name, value) -> {
+        if (!value.equals(changed.get(name))) {
+          assertThat(admin.command("CONFIG", "SET", name, value)).as(name).startsWith("+OK");
+        }
+      });
     }
   }
 

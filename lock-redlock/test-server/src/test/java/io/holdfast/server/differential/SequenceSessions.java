@@ -105,13 +105,12 @@ final class SequenceSessions implements AutoCloseable {
         .pollDelay(Duration.ZERO)
         .pollInterval(Duration.ofMillis(1))
         .atMost(Duration.ofMinutes(1))
-        .until(
-            () -> {
-              String client = admin.command("CLIENT", "LIST", "ID", ids.get(name));
-              waits[0] = client.contains("flags=b");
-              boolean isClosed = !client.contains("id=");
-              return waits[0] || isClosed || session.hasReply();
-            });
+        .until(() -> {
+          String client = admin.command("CLIENT", "LIST", "ID", ids.get(name));
+          waits[0] = client.contains("flags=b");
+          boolean isClosed = !client.contains("id=");
+          return waits[0] || isClosed || session.hasReply();
+        });
     return waits[0];
   }
 

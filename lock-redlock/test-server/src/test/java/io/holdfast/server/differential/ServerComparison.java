@@ -95,11 +95,10 @@ final class ServerComparison implements AutoCloseable {
 
   private List<String> filled(List<String> request) {
     return request.stream()
-        .map(
-            arg ->
-                arg.equals(RandomArguments.OWN_DUMP)
-                    ? embedded.dumped()
-                    : arg.equals(RandomArguments.REAL_DUMP) ? real.dumped() : arg)
+        .map(arg ->
+            arg.equals(RandomArguments.OWN_DUMP)
+                ? embedded.dumped()
+                : arg.equals(RandomArguments.REAL_DUMP) ? real.dumped() : arg)
         .toList();
   }
 

@@ -67,11 +67,10 @@ class ConfiguredPathsIT {
 
   private RespClient connect(ServerProcess server) {
     await()
-        .until(
-            () -> {
-              assertThat(server.isAlive()).describedAs(server.output()).isTrue();
-              return isServing();
-            });
+        .until(() -> {
+          assertThat(server.isAlive()).describedAs(server.output()).isTrue();
+          return isServing();
+        });
     return RespClient.connect(port);
   }
 

@@ -263,10 +263,8 @@ class FaultyRedisIT {
     redis.play(script);
 
     await()
-        .until(
-            () ->
-                redis.triggeredFaults().size()
-                    >= 25); // Some wait for a request that is never sent.
+        .until(() ->
+            redis.triggeredFaults().size() >= 25); // Some wait for a request that is never sent.
     redis.heal();
 
     await() // A late fault may drop the reply to the first request.

@@ -180,18 +180,17 @@ class StoppedServerIT {
     CountDownLatch calling = new CountDownLatch(1);
     AtomicReference<Throwable> thrown = new AtomicReference<>();
     Thread caller =
-        new Thread(
-            () -> {
-              // The first call may run before the script.
-              while (thrown.get() == null) {
-                calling.countDown();
-                try {
-                  server.snapshot();
-                } catch (IllegalStateException e) {
-                  thrown.set(e);
-                }
-              }
-            });
+        new Thread(() -> {
+          // The first call may run before the script.
+          while (thrown.get() == null) {
+            calling.countDown();
+            try {
+              server.snapshot();
+            } catch (IllegalStateException e) {
+              thrown.set(e);
+            }
+          }
+        });
     caller.start();
     calling.await();
     await().until(() -> caller.getState() == Thread.State.WAITING);
@@ -208,14 +207,13 @@ class StoppedServerIT {
   @Test
   void closeAndRestart_onInterruptedThread_work() throws Exception {
     FutureTask<String> test =
-        new FutureTask<>(
-            () -> {
-              Thread.currentThread().interrupt();
-              server.close();
-              server.restart();
-              server.reset();
-              return Thread.interrupted() ? "still interrupted" : "no longer interrupted";
-            });
+        new FutureTask<>(() -> {
+          Thread.currentThread().interrupt();
+          server.close();
+          server.restart();
+          server.reset();
+          return Thread.interrupted() ? "still interrupted" : "no longer interrupted";
+        });
     new Thread(test).start();
 
     assertThat(test.get()).isEqualTo("still interrupted");

@@ -69,9 +69,8 @@ class VirtualRedisTest {
 
     assertThat(replica.execute("ROLE")).contains("master");
     assertThat(sentinels)
-        .allSatisfy(
-            sentinel ->
-                assertThat(sentinel.execute("SENTINEL", "GET-MASTER-ADDR-BY-NAME", "main"))
-                    .isEqualTo("*2\r\n$7\r\nreplica\r\n$4\r\n6379\r\n"));
+        .allSatisfy(sentinel ->
+            assertThat(sentinel.execute("SENTINEL", "GET-MASTER-ADDR-BY-NAME", "main"))
+                .isEqualTo("*2\r\n$7\r\nreplica\r\n$4\r\n6379\r\n"));
   }
 }

@@ -136,11 +136,9 @@ class InterchangeIT {
   private static List<DynamicTest> sameValues(
       String name, Map<String, String> expected, Map<String, String> descriptions) {
     return expected.keySet().stream()
-        .map(
-            key ->
-                dynamicTest(
-                    name + key,
-                    () -> assertThat(descriptions.get(key)).isEqualTo(expected.get(key))))
+        .map(key ->
+            dynamicTest(
+                name + key, () -> assertThat(descriptions.get(key)).isEqualTo(expected.get(key))))
         .toList();
   }
 

@@ -88,11 +88,8 @@ final class InterchangeValues {
       String key = "hash:" + size;
       String[] pairs =
           IntStream.range(0, 2 * size)
-              .mapToObj(
-                  i ->
-                      i % 2 == 0
-                          ? "f" + i
-                          : element(i).substring(0, Math.min(64, element(i).length())))
+              .mapToObj(i ->
+                  i % 2 == 0 ? "f" + i : element(i).substring(0, Math.min(64, element(i).length())))
               .toArray(String[]::new);
       add(key, arguments(pairs, "HSET", key));
     }

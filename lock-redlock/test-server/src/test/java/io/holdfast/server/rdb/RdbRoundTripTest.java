@@ -71,12 +71,10 @@ class RdbRoundTripTest {
   @Test
   void payload_ofAnyValue_isIntact() {
     SampleValues.all()
-        .forEach(
-            (name, value) ->
-                assertThat(
-                        DumpPayload.isIntact(DumpPayload.of(value, WriteOptions.USUAL), 11, false))
-                    .describedAs(name)
-                    .isTrue());
+        .forEach((name, value) ->
+            assertThat(DumpPayload.isIntact(DumpPayload.of(value, WriteOptions.USUAL), 11, false))
+                .describedAs(name)
+                .isTrue());
   }
 
   @Test

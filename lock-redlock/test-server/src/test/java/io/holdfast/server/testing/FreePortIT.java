@@ -19,13 +19,12 @@ class FreePortIT {
   @EnabledOnOs(OS.LINUX)
   void freePort_canBeUsed_whileProcessesAreStarted() throws Exception {
     FutureTask<Void> starting =
-        new FutureTask<>(
-            () -> {
-              for (int i = 0; i < 200; i++) {
-                new ProcessBuilder("true").start().waitFor();
-              }
-              return null;
-            });
+        new FutureTask<>(() -> {
+          for (int i = 0; i < 200; i++) {
+            new ProcessBuilder("true").start().waitFor();
+          }
+          return null;
+        });
     new Thread(starting, "starts-processes").start();
 
     assertThatNoException().isThrownBy(() -> useFreePorts(1_000));

@@ -78,11 +78,10 @@ public final class ServerProcess implements AutoCloseable {
     await()
         .atMost(TIMEOUT)
         .pollInterval(Duration.ofMillis(10))
-        .until(
-            () -> {
-              assertThat(process.isAlive()).describedAs("it runs: %s", output()).isTrue();
-              return output().contains("Ready to accept connections");
-            });
+        .until(() -> {
+          assertThat(process.isAlive()).describedAs("it runs: %s", output()).isTrue();
+          return output().contains("Ready to accept connections");
+        });
     return this;
   }
 

@@ -219,10 +219,9 @@ final class LocksEndpointWebExtension {
 
   private @Nullable String hintAtOtherType(LockType tried, String lockName) {
     return OtherLockType.find(client.admin(), tried, lockName)
-        .map(
-            held ->
-                "%s. To free it, send DELETE to this endpoint with ?name=%s&type=%s"
-                    .formatted(held.description(), URLEncoder.encode(lockName, UTF_8), held.type()))
+        .map(held ->
+            "%s. To free it, send DELETE to this endpoint with ?name=%s&type=%s"
+                .formatted(held.description(), URLEncoder.encode(lockName, UTF_8), held.type()))
         .orElse(null);
   }
 

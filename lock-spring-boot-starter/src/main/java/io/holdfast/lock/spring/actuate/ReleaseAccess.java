@@ -1,6 +1,5 @@
 package io.holdfast.lock.spring.actuate;
 
-import io.holdfast.lock.spring.internal.classpath.OptionalClasses;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.boot.actuate.endpoint.Access;
 import org.springframework.boot.actuate.endpoint.EndpointAccessResolver;
@@ -25,7 +24,7 @@ final class ReleaseAccess {
   boolean isOpen() {
     return "unrestricted".equalsIgnoreCase(environment.getProperty(OWN_SWITCH, "").strip())
         && beans.getBeanProvider(EndpointAccessResolver.class).stream()
-.map(resolver -> resolver.accessFor(LocksEndpoint.ID, Access.READ_ONLY))
-.anyMatch(Access.UNRESTRICTED::equals);
+            .map(resolver -> resolver.accessFor(LocksEndpoint.ID, Access.READ_ONLY))
+            .anyMatch(Access.UNRESTRICTED::equals);
   }
 }

@@ -1,7 +1,6 @@
 package io.holdfast.lock.spring.autoconfigure;
 
 import io.holdfast.lock.spring.internal.transaction.Getters;
-import java.lang.reflect.Method;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.stream.Stream;
@@ -9,8 +8,6 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.core.env.Environment;
 import org.springframework.scheduling.concurrent.ThreadPoolTaskExecutor;
-import org.springframework.util.ClassUtils;
-import org.springframework.util.ReflectionUtils;
 
 /**
  * How many requests a servlet container handles at a time. Calls the public getters of Tomcat,

@@ -105,11 +105,10 @@ record DoubleLockCheck(ConfigurableListableBeanFactory beans)
     return annotationsOf(hasOwn ? method : type).stream(DistributedLock.class)
         .map(MergedAnnotation::synthesize)
         .filter(lock -> lock.kind() == LockKind.MUTEX && lock.client().isEmpty())
-        .flatMap(
-            lock ->
-                lock.key().length == 0
-                    ? Stream.of(lock.name())
-                    : Stream.of(lock.key()).map(key -> lock.name() + ":" + key))
+        .flatMap(lock ->
+            lock.key().length == 0
+                ? Stream.of(lock.name())
+                : Stream.of(lock.key()).map(key -> lock.name() + ":" + key))
         .map(this::resolve)
         .toList();
   }

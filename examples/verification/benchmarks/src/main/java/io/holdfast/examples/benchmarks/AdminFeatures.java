@@ -54,11 +54,10 @@ final class AdminFeatures {
     lineup.ours("endpoint", Lineup.median(() -> requireFound(service.get(path).contains(FIRST))));
     lineup.baseline(
         "`SCAN`, a script, 2 round trips",
-        Lineup.median(
-            () -> {
-              requireFound(bare.list(PREFIX).size() >= count);
-              bare.roundTrips(ROUND_TRIPS_TO_ASK);
-            }));
+        Lineup.median(() -> {
+          requireFound(bare.list(PREFIX).size() >= count);
+          bare.roundTrips(ROUND_TRIPS_TO_ASK);
+        }));
   }
 
   private static void requireFound(boolean isFound) {
@@ -130,18 +129,17 @@ final class AdminFeatures {
     command.addAll(options);
     command.addAll(List.of("-cp", ServerProcess.CLASS_PATH, main.getName()));
     command.addAll(arguments);
-    return Lineup.median(
-        () -> {
-          Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
-          try {
-            byte[] output = process.getInputStream().readAllBytes();
-            if (process.waitFor() != 0) {
-              throw new BenchmarkException(
-                  arguments + " has failed: " + new String(output, StandardCharsets.UTF_8));
-            }
-          } finally {
-            process.destroyForcibly();
-          }
-        });
+    return Lineup.median(() -> {
+      Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
+      try {
+        byte[] output = process.getInputStream().readAllBytes();
+        if (process.waitFor() != 0) {
+          throw new BenchmarkException(
+              arguments + " has failed: " + new String(output, StandardCharsets.UTF_8));
+        }
+      } finally {
+        process.destroyForcibly();
+      }
+    });
   }
 }

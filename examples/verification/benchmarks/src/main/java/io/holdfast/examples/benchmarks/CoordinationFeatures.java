@@ -54,21 +54,19 @@ final class CoordinationFeatures {
         Lineup.median(() -> requireOpen(countedDown(locks, parties).await(LIMIT))));
     lineup.ours(
         "`CompletionStage`",
-        Lineup.median(
-            () ->
-                requireOpen(
-                    countedDown(locks, parties).awaitAsync(LIMIT).toCompletableFuture().join())));
+        Lineup.median(() ->
+            requireOpen(
+                countedDown(locks, parties).awaitAsync(LIMIT).toCompletableFuture().join())));
     lineup.peer(
         Contender.REDISSON.name(),
-        Lineup.median(
-            () -> {
-              RCountDownLatch latch = redisson.getCountDownLatch(newName());
-              latch.trySetCount(parties);
-              for (int party = 0; party < parties; party++) {
-                latch.countDown();
-              }
-              requireOpen(latch.await(LIMIT.toSeconds(), TimeUnit.SECONDS));
-            }));
+        Lineup.median(() -> {
+          RCountDownLatch latch = redisson.getCountDownLatch(newName());
+          latch.trySetCount(parties);
+          for (int party = 0; party < parties; party++) {
+            latch.countDown();
+          }
+          requireOpen(latch.await(LIMIT.toSeconds(), TimeUnit.SECONDS));
+        }));
   }
 
   private static DistributedLatch countedDown(LockClient locks, int parties) {
@@ -96,12 +94,11 @@ final class CoordinationFeatures {
     BlockingQueue<Lease> terms = new LinkedBlockingQueue<>();
     lineup.ours(
         LockFeatures.BLOCKING,
-        Lineup.median(
-            () -> {
-              Candidacy candidacy = election.campaign(terms::add);
-              next(terms);
-              candidacy.resign();
-            }));
+        Lineup.median(() -> {
+          Candidacy candidacy = election.campaign(terms::add);
+          next(terms);
+          candidacy.resign();
+        }));
     lineup.baseline("2 round trips", Lineup.median(() -> bare.roundTrips(2)));
   }
 
@@ -118,12 +115,11 @@ final class CoordinationFeatures {
     lineup.closing(() -> Stream.of(all).forEach(Candidacy::resign));
     lineup.ours(
         LockFeatures.BLOCKING,
-        Lineup.median(
-            () -> {
-              int leader = next(elected);
-              all[leader].resign();
-              all[leader] = campaign.apply(leader);
-            }));
+        Lineup.median(() -> {
+          int leader = next(elected);
+          all[leader].resign();
+          all[leader] = campaign.apply(leader);
+        }));
     lineup.baseline("1 round trip", Lineup.median(() -> bare.roundTrips(1)));
   }
 
@@ -197,12 +193,11 @@ final class CoordinationFeatures {
     Runs theirs = new Runs();
     Subject shedLock = site.subject(Contender.SHEDLOCK);
     SpringApplication application = new SpringApplication(Application.class);
-    application.addInitializers(
-        context -> {
-          context.getBeanFactory().registerSingleton("ours", ours);
-          context.getBeanFactory().registerSingleton("theirs", theirs);
-          context.getBeanFactory().registerSingleton("shedLock", shedLock);
-        });
+    application.addInitializers(context -> {
+      context.getBeanFactory().registerSingleton("ours", ours);
+      context.getBeanFactory().registerSingleton("theirs", theirs);
+      context.getBeanFactory().registerSingleton("shedLock", shedLock);
+    });
     lineup.closing(
         application.run(
             "--spring.task.scheduling.pool.size=2",

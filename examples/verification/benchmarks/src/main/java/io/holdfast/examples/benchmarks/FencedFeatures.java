@@ -41,12 +41,11 @@ final class FencedFeatures {
     String[] bareKeys = ids.stream().map(id -> "by-hand:" + id).toArray(String[]::new);
     lineup.ours(
         LockFeatures.BLOCKING,
-        Lineup.median(
-            () ->
-                locks
-                    .multiLock(names)
-                    .withLease(
-                        lease -> guard.inTransaction(pool, lease, FencedFeatures::readAndUpdate))));
+        Lineup.median(() ->
+            locks
+                .multiLock(names)
+                .withLease(
+                    lease -> guard.inTransaction(pool, lease, FencedFeatures::readAndUpdate))));
     lineup.ours("annotation", Lineup.median(() -> locked.fencedAll(ids, account::readAndUpdate)));
     lineup.baseline(
         "one script and two statements", Lineup.median(() -> byHand(bare, pool, bareKeys)));

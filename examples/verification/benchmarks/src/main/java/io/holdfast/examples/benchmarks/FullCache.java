@@ -82,24 +82,21 @@ final class FullCache implements AutoCloseable {
   /** Requests all keys at once, then writes back the missing ones. */
   void request(List<String> keys) {
     Map<String, RedisFuture<String>> answers = new LinkedHashMap<>();
-    all(
-        commands -> {
-          keys.forEach(key -> answers.put(key, commands.get(key)));
-          return List.copyOf(answers.values());
-        });
+    all(commands -> {
+      keys.forEach(key -> answers.put(key, commands.get(key)));
+      return List.copyOf(answers.values());
+    });
     requested += answers.size();
-    all(
-        commands -> {
-          List<RedisFuture<String>> writes = new ArrayList<>();
-          answers.forEach(
-              (key, answer) -> {
-                if (answer.toCompletableFuture().join() == null) {
-                  writes.add(commands.set(key, VALUE));
-                }
-              });
-          hits += answers.size() - writes.size();
-          return writes;
-        });
+    all(commands -> {
+      List<RedisFuture<String>> writes = new ArrayList<>();
+      answers.forEach((key, answer) -> {
+        if (answer.toCompletableFuture().join() == null) {
+          writes.add(commands.set(key, VALUE));
+        }
+      });
+      hits += answers.size() - writes.size();
+      return writes;
+    });
   }
 
   String kind() {

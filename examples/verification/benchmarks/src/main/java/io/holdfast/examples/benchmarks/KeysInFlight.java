@@ -103,18 +103,17 @@ final class KeysInFlight implements Case {
     void next(String key, long owner) {
       subject
           .pair(key, owner)
-          .whenComplete(
-              (done, failure) -> {
-                pairs.increment();
-                if (failure != null) {
-                  firstFailure.compareAndSet(null, failure);
-                }
-                if (failure != null || System.nanoTime() - until > 0) {
-                  completed.countDown();
-                } else {
-                  next(key, owner);
-                }
-              });
+          .whenComplete((done, failure) -> {
+            pairs.increment();
+            if (failure != null) {
+              firstFailure.compareAndSet(null, failure);
+            }
+            if (failure != null || System.nanoTime() - until > 0) {
+              completed.countDown();
+            } else {
+              next(key, owner);
+            }
+          });
     }
   }
 }

@@ -227,12 +227,11 @@ final class LockFeatures {
             .stream()
             .map(CompletableFuture::join)
             .toList();
-    lineup.closing(
-        () ->
-            leases.stream()
-                .map(lease -> lease.releaseAsync().toCompletableFuture())
-                .toList()
-                .forEach(CompletableFuture::join));
+    lineup.closing(() ->
+        leases.stream()
+            .map(lease -> lease.releaseAsync().toCompletableFuture())
+            .toList()
+            .forEach(CompletableFuture::join));
   }
 
   // ---- reservations
@@ -306,11 +305,10 @@ final class LockFeatures {
     if (keys <= FEW_KEYS) {
       lineup.peer(
           REDISSON,
-          Lineup.median(
-              () ->
-                  use(
-                      redisson.getMultiLock(
-                          names.stream().map(redisson::getLock).toArray(RLock[]::new)))));
+          Lineup.median(() ->
+              use(
+                  redisson.getMultiLock(
+                      names.stream().map(redisson::getLock).toArray(RLock[]::new)))));
     } else {
       List<Object> values = List.copyOf(names);
       lineup.peer(
@@ -320,10 +318,9 @@ final class LockFeatures {
     String[] bareKeys = names.toArray(String[]::new);
     lineup.baseline(
         "one script",
-        Lineup.median(
-            () -> {
-              bare.acquireAll(bareKeys);
-              bare.releaseAll(bareKeys);
-            }));
+        Lineup.median(() -> {
+          bare.acquireAll(bareKeys);
+          bare.releaseAll(bareKeys);
+        }));
   }
 }

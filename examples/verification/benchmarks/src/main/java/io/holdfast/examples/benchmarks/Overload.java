@@ -124,13 +124,12 @@ final class Overload implements Case {
         long due = System.nanoTime() + options.waitTime().toNanos();
         lock(i)
             .acquireAsync()
-            .handle(
-                (lease, failure) -> {
-                  timeouts.addAndGet(failure instanceof LockTimeoutException ? 1 : 0);
-                  latestNanos.accumulateAndGet(System.nanoTime() - due, Math::max);
-                  pending.countDown();
-                  return lease;
-                });
+            .handle((lease, failure) -> {
+              timeouts.addAndGet(failure instanceof LockTimeoutException ? 1 : 0);
+              latestNanos.accumulateAndGet(System.nanoTime() - due, Math::max);
+              pending.countDown();
+              return lease;
+            });
       }
     }
 

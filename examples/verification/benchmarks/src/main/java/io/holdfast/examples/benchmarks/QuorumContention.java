@@ -91,11 +91,10 @@ final class QuorumContention implements Case {
         AtomicInteger opened = new AtomicInteger();
         contenders.put(
             BOTH_VERSIONS,
-            threads(
-                () ->
-                    opened.getAndIncrement() == 0
-                        ? other.allKinds(uris)
-                        : HoldfastQuorum.allKinds(uris)));
+            threads(() ->
+                opened.getAndIncrement() == 0
+                    ? other.allKinds(uris)
+                    : HoldfastQuorum.allKinds(uris)));
       }
       if (kind == Kind.MUTEX) {
         contenders.put(REDISSON, threads(() -> RedissonQuorum.open(masters)));

@@ -71,11 +71,10 @@ final class RatioTable {
     text.append("| feature | interface | beside | loopback, µs | ratio | 1 ms, µs | ratio |\n");
     text.append("|---|---|---|--:|--:|--:|--:|\n");
     results.stream()
-        .flatMap(
-            result ->
-                result.entries().stream()
-                    .filter(entry -> entry.role() == Lineup.Role.HOLDFAST)
-                    .map(entry -> new Line(result, entry)))
+        .flatMap(result ->
+            result.entries().stream()
+                .filter(entry -> entry.role() == Lineup.Role.HOLDFAST)
+                .map(entry -> new Line(result, entry)))
         .sorted(Comparator.comparingDouble(Line::worstRatio).reversed())
         .forEach(line -> text.append(line.text()));
     return text.toString();

@@ -39,12 +39,11 @@ final class RawLeases implements LeaseHolder {
   private @Nullable Future<?> renewal;
   private volatile boolean hasFailed;
   private final ScheduledExecutorService timer =
-      Executors.newSingleThreadScheduledExecutor(
-          task -> {
-            Thread thread = new Thread(task, "raw-renewal");
-            thread.setDaemon(true);
-            return thread;
-          });
+      Executors.newSingleThreadScheduledExecutor(task -> {
+        Thread thread = new Thread(task, "raw-renewal");
+        thread.setDaemon(true);
+        return thread;
+      });
 
   private RawLeases(RedisClient client, Duration leaseTime) {
     this.client = client;
@@ -81,11 +80,10 @@ final class RawLeases implements LeaseHolder {
       connection
           .async()
           .evalsha(digest, ScriptOutputType.INTEGER, some, TOKEN, millis)
-          .exceptionally(
-              failure -> {
-                hasFailed = true;
-                return null;
-              });
+          .exceptionally(failure -> {
+            hasFailed = true;
+            return null;
+          });
     }
   }
 

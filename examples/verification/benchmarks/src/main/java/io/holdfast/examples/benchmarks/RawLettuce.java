@@ -85,11 +85,10 @@ final class RawLettuce implements AsyncSubject {
   public CompletionStage<?> pair(String lock, long owner) {
     String token = Long.toString(tokens.incrementAndGet());
     return request(lock, token)
-        .thenCompose(
-            ok ->
-                connection
-                    .async()
-                    .evalsha(release, ScriptOutputType.INTEGER, new String[] {lock}, token));
+        .thenCompose(ok ->
+            connection
+                .async()
+                .evalsha(release, ScriptOutputType.INTEGER, new String[] {lock}, token));
   }
 
   @Override

@@ -42,12 +42,11 @@ final class RawQuorum implements QuorumSubject {
       connection
           .async()
           .set(lock, token, ARGS)
-          .thenAccept(
-              ok -> {
-                if ("OK".equals(ok)) {
-                  majority.countDown();
-                }
-              });
+          .thenAccept(ok -> {
+            if ("OK".equals(ok)) {
+              majority.countDown();
+            }
+          });
     }
     if (!majority.await(10, TimeUnit.SECONDS)) {
       throw new IllegalStateException("no majority");

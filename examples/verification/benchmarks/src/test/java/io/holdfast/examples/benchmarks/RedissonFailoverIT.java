@@ -64,13 +64,12 @@ class RedissonFailoverIT {
       try {
         RScript script = client.getScript();
 
-        assertThatThrownBy(
-                () ->
-                    script.eval(
-                        RScript.Mode.READ_WRITE,
-                        "return 1",
-                        RScript.ReturnType.LONG,
-                        List.of("a", "b")))
+        assertThatThrownBy(() ->
+                script.eval(
+                    RScript.Mode.READ_WRITE,
+                    "return 1",
+                    RScript.ReturnType.LONG,
+                    List.of("a", "b")))
             .isInstanceOf(RedisException.class)
             .hasMessageStartingWith("CROSSSLOT ");
       } finally {

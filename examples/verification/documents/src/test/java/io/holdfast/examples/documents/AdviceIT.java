@@ -74,12 +74,11 @@ class AdviceIT {
     LeaderElection.Candidacy polling(LockClient locks, Poller poller) {
       return locks
           .election("poller")
-          .lead(
-              term -> {
-                while (term.isHeld() && !Thread.currentThread().isInterrupted()) {
-                  poller.awaitAndHandleNext();
-                }
-              });
+          .lead(term -> {
+            while (term.isHeld() && !Thread.currentThread().isInterrupted()) {
+              poller.awaitAndHandleNext();
+            }
+          });
     }
   }
 
@@ -104,17 +103,16 @@ class AdviceIT {
   void twoSpellings_shareALockOnlyInOneForm() {
     application
         .withBean(Keys.class)
-        .run(
-            context -> {
-              Keys keys = context.getBean(Keys.class);
+        .run(context -> {
+          Keys keys = context.getBean(Keys.class);
 
-              assertThat(keys.asGiven(42L))
-                  .isNotEqualTo(keys.asGiven(new AccountId(42)))
-                  .isEqualTo(keys.byValue(new AccountId(42)));
-              assertThat(keys.asGiven("ann@example.com"))
-                  .isNotEqualTo(keys.asGiven("Ann@example.com"))
-                  .isEqualTo(keys.inLowerCase("Ann@example.com"));
-            });
+          assertThat(keys.asGiven(42L))
+              .isNotEqualTo(keys.asGiven(new AccountId(42)))
+              .isEqualTo(keys.byValue(new AccountId(42)));
+          assertThat(keys.asGiven("ann@example.com"))
+              .isNotEqualTo(keys.asGiven("Ann@example.com"))
+              .isEqualTo(keys.inLowerCase("Ann@example.com"));
+        });
   }
 
   @Test
@@ -125,11 +123,10 @@ class AdviceIT {
     application
         .withBean(Poller.class, () -> poller)
         .withUserConfiguration(Leadership.class)
-        .run(
-            context -> {
-              poller.started.join();
-              context.getBean(Candidacy.class).term().orElseThrow().onLost(lost::complete);
-            });
+        .run(context -> {
+          poller.started.join();
+          context.getBean(Candidacy.class).term().orElseThrow().onLost(lost::complete);
+        });
 
     assertThat(poller.stopped).succeedsWithin(BUSY);
     assertThat(lost).isNotDone();
@@ -147,13 +144,12 @@ class AdviceIT {
               "holdfast.lock.redlock.delayed-restart=no-node",
               "holdfast.lock.redlock.connect-timeout=1m",
               "holdfast.lock.lease-time=20s")
-          .run(
-              context -> {
-                assertThat(context.getBean(Poller.class).started).succeedsWithin(BUSY);
-                LockOptions fresh = LockOptions.builder().group("election").build();
-                assertThat(context.getBean(LockClient.class).election("other", fresh).name())
-                    .isEqualTo("other");
-              });
+          .run(context -> {
+            assertThat(context.getBean(Poller.class).started).succeedsWithin(BUSY);
+            LockOptions fresh = LockOptions.builder().group("election").build();
+            assertThat(context.getBean(LockClient.class).election("other", fresh).name())
+                .isEqualTo("other");
+          });
     }
   }
 
@@ -187,16 +183,15 @@ class AdviceIT {
     application
         .withBean(Poller.class, () -> poller)
         .withUserConfiguration(Leadership.class)
-        .run(
-            context -> {
-              poller.started.join();
-              Candidacy leader = context.getBean(Candidacy.class);
-              Lease term = leader.term().orElseThrow();
+        .run(context -> {
+          poller.started.join();
+          Candidacy leader = context.getBean(Candidacy.class);
+          Lease term = leader.term().orElseThrow();
 
-              leader.resign();
+          leader.resign();
 
-              assertThat(term.ended()).succeedsWithin(BUSY);
-            });
+          assertThat(term.ended()).succeedsWithin(BUSY);
+        });
   }
 
   private ApplicationContextRunner leadership() {
@@ -207,34 +202,30 @@ class AdviceIT {
   void defaultMaxHold_endsATermButNoLeaseWithAMaxHoldOfZero() {
     application
         .withPropertyValues("holdfast.lock.max-hold=1s")
-        .run(
-            context -> {
-              LockClient locks = context.getBean(LockClient.class);
-              CompletableFuture<LeaseLostException> lost = new CompletableFuture<>();
-              try (Lease own =
-                  locks
-                      .lock("own", LockOptions.builder().maxHold(Duration.ZERO).build())
-                      .acquire()) {
-                locks.election("leader").campaign(term -> term.onLost(lost::complete));
+        .run(context -> {
+          LockClient locks = context.getBean(LockClient.class);
+          CompletableFuture<LeaseLostException> lost = new CompletableFuture<>();
+          try (Lease own =
+              locks.lock("own", LockOptions.builder().maxHold(Duration.ZERO).build()).acquire()) {
+            locks.election("leader").campaign(term -> term.onLost(lost::complete));
 
-                assertThat(lost.join().reason()).isEqualTo(LossReason.MAX_HOLD_REACHED);
-                assertThat(own.isHeld()).isTrue();
-              }
-            });
+            assertThat(lost.join().reason()).isEqualTo(LossReason.MAX_HOLD_REACHED);
+            assertThat(own.isHeld()).isTrue();
+          }
+        });
   }
 
   @Test
   void changedCapacity_holdsUntilRedisLosesItsData() {
-    application.run(
-        context -> {
-          LockClient locks = context.getBean(LockClient.class);
-          var empty = redis.snapshot();
-          locks.semaphore("gpus", 8).changeCapacity(12);
-          assertThat(locks.semaphore("gpus", 2).capacity()).isEqualTo(12);
+    application.run(context -> {
+      LockClient locks = context.getBean(LockClient.class);
+      var empty = redis.snapshot();
+      locks.semaphore("gpus", 8).changeCapacity(12);
+      assertThat(locks.semaphore("gpus", 2).capacity()).isEqualTo(12);
 
-          redis.restore(empty);
+      redis.restore(empty);
 
-          assertThat(locks.semaphore("gpus", 2).capacity()).isEqualTo(2);
-        });
+      assertThat(locks.semaphore("gpus", 2).capacity()).isEqualTo(2);
+    });
   }
 }

@@ -64,19 +64,15 @@ class CommandsTest {
   void examples_existWithTheirOptions() {
     String sources = Repository.text(EXAMPLES, ".java");
     assertThat(commands("examples/run"))
-        .allSatisfy(
-            command -> {
-              assertThat(find(EXAMPLE, command))
-                  .allSatisfy(
-                      name ->
-                          assertThat(List.of(EXAMPLES, EXAMPLES.resolve("verification")))
-                              .anySatisfy(
-                                  folder ->
-                                      assertThat(folder.resolve(name).resolve("pom.xml"))
-                                          .exists()));
-              assertThat(find(OPTION, command))
-                  .allSatisfy(option -> assertThat(sources).contains('"' + option + '"'));
-            });
+        .allSatisfy(command -> {
+          assertThat(find(EXAMPLE, command))
+              .allSatisfy(name ->
+                  assertThat(List.of(EXAMPLES, EXAMPLES.resolve("verification")))
+                      .anySatisfy(
+                          folder -> assertThat(folder.resolve(name).resolve("pom.xml")).exists()));
+          assertThat(find(OPTION, command))
+              .allSatisfy(option -> assertThat(sources).contains('"' + option + '"'));
+        });
   }
 
   @Test
@@ -87,24 +83,22 @@ class CommandsTest {
             .map(file -> file.getFileName().toString())
             .toList();
     assertThat(commands("./mvnw"))
-        .allSatisfy(
-            command -> {
-              assertThat(find(PROFILE, command))
-                  .allSatisfy(profile -> assertThat(poms).contains("<id>" + profile + "</id>"));
-              for (String modules : find(MODULE, command)) {
-                for (String module : modules.split(",", -1)) {
-                  assertThat(Files.exists(Repository.ROOT.resolve(module).resolve("pom.xml")))
-                      .as(module)
-                      .isTrue();
-                }
-              }
-              assertThat(find(TEST, command))
-                  .allSatisfy(
-                      test ->
-                          assertThat(test.equals("none") || tests.contains(test + ".java"))
-                              .as(test)
-                              .isTrue());
-            });
+        .allSatisfy(command -> {
+          assertThat(find(PROFILE, command))
+              .allSatisfy(profile -> assertThat(poms).contains("<id>" + profile + "</id>"));
+          for (String modules : find(MODULE, command)) {
+            for (String module : modules.split(",", -1)) {
+              assertThat(Files.exists(Repository.ROOT.resolve(module).resolve("pom.xml")))
+                  .as(module)
+                  .isTrue();
+            }
+          }
+          assertThat(find(TEST, command))
+              .allSatisfy(test ->
+                  assertThat(test.equals("none") || tests.contains(test + ".java"))
+                      .as(test)
+                      .isTrue());
+        });
   }
 
   @Test

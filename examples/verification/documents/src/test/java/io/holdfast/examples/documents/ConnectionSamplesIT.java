@@ -136,11 +136,10 @@ class ConnectionSamplesIT {
           application.withInitializer(
               context -> context.getEnvironment().getPropertySources().addLast(settings));
     }
-    application.run(
-        context -> {
-          try (Lease lease = context.getBean(LockClient.class).lock("order:42").acquire()) {
-            assertThat(lease.isHeld()).isTrue();
-          }
-        });
+    application.run(context -> {
+      try (Lease lease = context.getBean(LockClient.class).lock("order:42").acquire()) {
+        assertThat(lease.isHeld()).isTrue();
+      }
+    });
   }
 }

@@ -37,12 +37,11 @@ class CredentialsBeanIT {
               "holdfast.lock.redis.connect-timeout=2m",
               "holdfast.lock.wait-time=1m")
           .withBean("lockRedisCredentials", CredentialsProvider.class, () -> provider)
-          .run(
-              context -> {
-                try (Lease lease = context.getBean(LockClient.class).lock("order").acquire()) {
-                  assertThat(lease.isHeld()).isTrue();
-                }
-              });
+          .run(context -> {
+            try (Lease lease = context.getBean(LockClient.class).lock("order").acquire()) {
+              assertThat(lease.isHeld()).isTrue();
+            }
+          });
     }
   }
 

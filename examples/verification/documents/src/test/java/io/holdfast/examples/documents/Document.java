@@ -59,13 +59,12 @@ public record Document(Path path, String text) {
   /** The anchors of the headings, as GitHub generates them. */
   Set<String> anchors() {
     return groups(HEADING, prose()).stream()
-        .map(
-            heading ->
-                heading
-                    .replaceAll("\\[([^]]*)]\\([^)]*\\)", "$1")
-                    .toLowerCase(Locale.ROOT)
-                    .replaceAll("[^\\p{L}\\p{N} _-]", "")
-                    .replace(' ', '-'))
+        .map(heading ->
+            heading
+                .replaceAll("\\[([^]]*)]\\([^)]*\\)", "$1")
+                .toLowerCase(Locale.ROOT)
+                .replaceAll("[^\\p{L}\\p{N} _-]", "")
+                .replace(' ', '-'))
         .collect(Collectors.toCollection(TreeSet::new));
   }
 

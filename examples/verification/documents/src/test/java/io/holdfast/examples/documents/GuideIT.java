@@ -257,10 +257,8 @@ class GuideIT {
   @Test
   void writer_whileAReaderRuns_doesNotGetTheLock() {
     Prices other = instances.second().getBean(Prices.class);
-    instances.duringNextWork(
-        () ->
-            assertThatThrownBy(() -> other.raisePrices(5))
-                .isInstanceOf(LockTimeoutException.class));
+    instances.duringNextWork(() ->
+        assertThatThrownBy(() -> other.raisePrices(5)).isInstanceOf(LockTimeoutException.class));
 
     instances.first().getBean(Prices.class).exportCatalog();
 

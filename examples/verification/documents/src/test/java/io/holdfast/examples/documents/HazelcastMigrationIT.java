@@ -126,13 +126,12 @@ class HazelcastMigrationIT extends MigrationFixture {
     code.during();
 
     assertThat(List.of(oldTokens, newTokens))
-        .allSatisfy(
-            tokens ->
-                assertThat(tokens)
-                    .filteredOn(token -> token != HazelcastCode.NONE)
-                    .hasSize(4)
-                    .isSorted()
-                    .doesNotHaveDuplicates());
+        .allSatisfy(tokens ->
+            assertThat(tokens)
+                .filteredOn(token -> token != HazelcastCode.NONE)
+                .hasSize(4)
+                .isSorted()
+                .doesNotHaveDuplicates());
   }
 
   @Test

@@ -156,16 +156,14 @@ final class InstanceFixture {
       ExecutorService executor = Executors.newCachedThreadPool();
       return locks
           .election("poller")
-          .campaign(
-              term -> {
-                Future<?> work =
-                    executor.submit(
-                        () -> {
-                          poller.awaitAndHandleNext();
-                          return null;
-                        });
-                term.ended().thenRun(() -> work.cancel(true));
-              });
+          .campaign(term -> {
+            Future<?> work =
+                executor.submit(() -> {
+                  poller.awaitAndHandleNext();
+                  return null;
+                });
+            term.ended().thenRun(() -> work.cancel(true));
+          });
     }
   }
 

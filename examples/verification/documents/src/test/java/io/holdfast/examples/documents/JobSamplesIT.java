@@ -366,12 +366,11 @@ class JobSamplesIT {
     start(Invoicing.class, Invoices.class);
     CompletableFuture<Void> lost = new CompletableFuture<>();
     CompletableFuture<Void> other = lost.thenRunAsync(() -> lastNight(instances.second()));
-    instances.duringNextWork(
-        () -> {
-          instances.redis().reset();
-          awaitLoss();
-          lost.complete(null);
-        });
+    instances.duringNextWork(() -> {
+      instances.redis().reset();
+      awaitLoss();
+      lost.complete(null);
+    });
 
     assertThatThrownBy(() -> lastNight(instances.first())).isInstanceOf(LeaseLostException.class);
 
@@ -500,12 +499,11 @@ class JobSamplesIT {
     CompletableFuture<Void> firstIsWorking = new CompletableFuture<>();
     CompletableFuture<Void> other =
         firstIsWorking.thenRunAsync(second.getBean(Recipes.class)::changeLedger);
-    instances.duringNextWork(
-        () -> {
-          firstIsWorking.complete(null);
-          patiently().until(() -> hasAWaiter(second));
-          assertThat(instances.runs()).isOne();
-        });
+    instances.duringNextWork(() -> {
+      firstIsWorking.complete(null);
+      patiently().until(() -> hasAWaiter(second));
+      assertThat(instances.runs()).isOne();
+    });
 
     instances.first().getBean(Recipes.class).changeLedger();
     other.join();

@@ -71,13 +71,12 @@ class LeadersIT {
     FencingGuard guard = FencingGuard.create();
     return locks
         .election("rates")
-        .lead(
-            term -> {
-              while (term.isHeld() && !Thread.currentThread().isInterrupted()) {
-                BigDecimal rate = feed.awaitNext();
-                guard.inTransaction(dataSource, term, connection -> rates.save(connection, rate));
-              }
-            });
+        .lead(term -> {
+          while (term.isHeld() && !Thread.currentThread().isInterrupted()) {
+            BigDecimal rate = feed.awaitNext();
+            guard.inTransaction(dataSource, term, connection -> rates.save(connection, rate));
+          }
+        });
   }
 
   /** Takes messages on a thread of its own. */
@@ -119,15 +118,14 @@ class LeadersIT {
   private static Candidacy consume(LockClient locks, Consumer consumer) {
     return locks
         .election("feed")
-        .lead(
-            term -> {
-              try {
-                consumer.start();
-                Thread.sleep(Long.MAX_VALUE); // until the interrupt
-              } finally {
-                consumer.stopAndWait();
-              }
-            });
+        .lead(term -> {
+          try {
+            consumer.start();
+            Thread.sleep(Long.MAX_VALUE); // until the interrupt
+          } finally {
+            consumer.stopAndWait();
+          }
+        });
   }
 
   @ParameterizedTest(name = "{0} master(s)")
@@ -167,12 +165,9 @@ class LeadersIT {
                       "holdfast.lock.redlock.delayed-restart=no-node"
                     });
     try {
-      instance.run(
-          first ->
-              instance.run(
-                  second ->
-                      test.accept(
-                          first.getBean(LockClient.class), second.getBean(LockClient.class))));
+      instance.run(first ->
+          instance.run(second ->
+              test.accept(first.getBean(LockClient.class), second.getBean(LockClient.class))));
     } finally {
       servers.forEach(InMemoryRedis::close);
     }
@@ -228,16 +223,15 @@ class LeadersIT {
         .withUserConfiguration(InMemory.class, Leadership.class, Poller.class)
         .withPropertyValues(
             "holdfast.lock.embedded=true") // Only a test context reads the annotation's.
-        .run(
-            context -> {
-              Candidacy candidacy = context.getBean(Candidacy.class);
+        .run(context -> {
+          Candidacy candidacy = context.getBean(Candidacy.class);
 
-              Lease first = await().until(candidacy::term, Optional::isPresent).orElseThrow();
+          Lease first = await().until(candidacy::term, Optional::isPresent).orElseThrow();
 
-              candidacy.stepDown();
+          candidacy.stepDown();
 
-              await().until(() -> candidacy.term().filter(term -> term != first).isPresent());
-              assertThat(first.isHeld()).isFalse();
-            });
+          await().until(() -> candidacy.term().filter(term -> term != first).isPresent());
+          assertThat(first.isHeld()).isFalse();
+        });
   }
 }

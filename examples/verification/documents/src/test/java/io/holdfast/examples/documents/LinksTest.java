@@ -79,9 +79,8 @@ class LinksTest {
         boolean exists =
             sources.stream()
                 .filter(source -> source.getFileName().toString().equals(parts[0] + ".java"))
-                .anyMatch(
-                    source ->
-                        parts.length == 1 || Repository.read(source).contains(" " + parts[1]));
+                .anyMatch(source ->
+                    parts.length == 1 || Repository.read(source).contains(" " + parts[1]));
         if (!exists) {
           missing.add(document + ": " + test);
         }

@@ -46,14 +46,13 @@ abstract class MigrationFixture {
   /** Returns whether another thread gets the lock. */
   static boolean isFree(Lock lock) {
     try {
-      return otherThread.call(
-          () -> {
-            boolean acquired = lock.tryLock();
-            if (acquired) {
-              lock.unlock();
-            }
-            return acquired;
-          });
+      return otherThread.call(() -> {
+        boolean acquired = lock.tryLock();
+        if (acquired) {
+          lock.unlock();
+        }
+        return acquired;
+      });
     } catch (Exception e) {
       throw new AssertionError(e);
     }

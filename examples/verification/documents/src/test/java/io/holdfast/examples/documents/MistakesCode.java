@@ -63,10 +63,9 @@ final class MistakesCode {
     public void deposit(long id, int amount) throws InterruptedException {
       locks
           .lock("account:" + id)
-          .withLease(
-              lease ->
-                  transactionTemplate.executeWithoutResult(
-                      status -> accounts.store(id, accounts.balance(id) + amount)));
+          .withLease(lease ->
+              transactionTemplate.executeWithoutResult(
+                  status -> accounts.store(id, accounts.balance(id) + amount)));
     }
   }
 

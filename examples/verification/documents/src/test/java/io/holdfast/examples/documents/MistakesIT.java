@@ -108,11 +108,10 @@ class MistakesIT {
   /** Runs a sample, and checks the balance that it leaves of 100. */
   private <T> void run(Class<T> sample, int balance, ThrowingConsumer<T> call) {
     application(sample)
-        .run(
-            context -> {
-              locks = context.getBean(LockClient.class);
-              call.accept(context.getBean(sample));
-            });
+        .run(context -> {
+          locks = context.getBean(LockClient.class);
+          call.accept(context.getBean(sample));
+        });
     assertThat(accounts.balance(42)).isEqualTo(balance);
   }
 
@@ -247,10 +246,9 @@ class MistakesIT {
           totals.total(1);
           locks
               .lock("total:1")
-              .withLease(
-                  held ->
-                      assertThatThrownBy(() -> totals.total(1))
-                          .isInstanceOf(LockTimeoutException.class));
+              .withLease(held ->
+                  assertThatThrownBy(() -> totals.total(1))
+                      .isInstanceOf(LockTimeoutException.class));
         });
   }
 

@@ -97,10 +97,9 @@ class RedissonDifferentialIT {
   private final List<LockClient> clients = List.of(holdfast(), holdfast());
   private final List<Caller> callers =
       IntStream.range(0, 3)
-          .mapToObj(
-              i ->
-                  new Caller(
-                      "thread " + i, new OtherThread(), redissons.get(i / 2), clients.get(i / 2)))
+          .mapToObj(i ->
+              new Caller(
+                  "thread " + i, new OtherThread(), redissons.get(i / 2), clients.get(i / 2)))
           .toList();
 
   private RedissonClient redisson() {

@@ -455,10 +455,9 @@ class ReferenceIT {
 
   @Test
   void fallback_doesNotRepeatAMethodThatThrowsLockUnavailableItself() {
-    instances.duringNextWork(
-        () -> {
-          throw new LockUnavailableException("nested", "Redis", new IOException());
-        });
+    instances.duringNextWork(() -> {
+      throw new LockUnavailableException("nested", "Redis", new IOException());
+    });
 
     assertThatThrownBy(first().getBean(Catalog.class)::refresh)
         .isInstanceOf(LockUnavailableException.class);
@@ -545,10 +544,9 @@ class ReferenceIT {
   }
 
   private static void failNextWork() {
-    instances.duringNextWork(
-        () -> {
-          throw new IllegalStateException("The work fails");
-        });
+    instances.duringNextWork(() -> {
+      throw new IllegalStateException("The work fails");
+    });
   }
 
   private static PageCode.Receipt save(ApplicationContext instance) {

@@ -52,15 +52,14 @@ class ReliancesTest {
   void eachRow_namesClassesAndTestsThatExist() {
     assertThat(ROWS)
         .isNotEmpty()
-        .allSatisfy(
-            row -> {
-              assertThat(row.classes())
-                  .isNotEmpty()
-                  .noneMatch(name -> sourcesOf(name, "main").isEmpty());
-              assertThat(row.tests())
-                  .isNotEmpty()
-                  .allMatch(name -> sourcesOf(name, "test").size() == 1);
-            });
+        .allSatisfy(row -> {
+          assertThat(row.classes())
+              .isNotEmpty()
+              .noneMatch(name -> sourcesOf(name, "main").isEmpty());
+          assertThat(row.tests())
+              .isNotEmpty()
+              .allMatch(name -> sourcesOf(name, "test").size() == 1);
+        });
   }
 
   @Test

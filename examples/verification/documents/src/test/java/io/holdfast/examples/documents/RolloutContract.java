@@ -176,13 +176,12 @@ abstract class RolloutContract {
 
   private boolean isFirst(Version version) throws Exception {
     try (OtherThread thread = new OtherThread()) {
-      return thread.call(
-          () ->
-              switch (version) {
-                case OLD -> recipe().isFirstWithOldLock(name, TIME);
-                case BOTH -> recipe().isFirstWithBothLocks(name, TIME);
-                case NEW -> locks().lock(name).tryHoldFor(TIME);
-              });
+      return thread.call(() ->
+          switch (version) {
+            case OLD -> recipe().isFirstWithOldLock(name, TIME);
+            case BOTH -> recipe().isFirstWithBothLocks(name, TIME);
+            case NEW -> locks().lock(name).tryHoldFor(TIME);
+          });
     }
   }
 

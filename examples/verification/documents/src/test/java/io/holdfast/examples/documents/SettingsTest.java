@@ -123,9 +123,8 @@ class SettingsTest {
   void settingsToCopy_areComplete() {
     assertThat(REFERENCE.code("yaml"))
         .isNotEmpty()
-        .allSatisfy(
-            block ->
-                assertThat(flattened("", new Yaml().load(block))).contains(PREFIX + ".key-prefix"));
+        .allSatisfy(block ->
+            assertThat(flattened("", new Yaml().load(block))).contains(PREFIX + ".key-prefix"));
   }
 
   private static List<String> flattened(String path, Object value) {
@@ -133,9 +132,8 @@ class SettingsTest {
       return List.of(path);
     }
     List<String> names = new ArrayList<>();
-    map.forEach(
-        (key, inner) ->
-            names.addAll(flattened(path.isEmpty() ? "" + key : path + "." + key, inner)));
+    map.forEach((key, inner) ->
+        names.addAll(flattened(path.isEmpty() ? "" + key : path + "." + key, inner)));
     return names;
   }
 

@@ -142,13 +142,12 @@ class ShedLockMigrationIT {
         ConfigurableApplicationContext application = start(redis)) {
       AtomicInteger shipped = new AtomicInteger();
       shopOf(application)
-          .set(
-              (order, token) -> {
-                if (shipped.incrementAndGet() == 1) {
-                  ShedLockCode.assertLockedTwice();
-                  runElsewhere(other, application);
-                }
-              });
+          .set((order, token) -> {
+            if (shipped.incrementAndGet() == 1) {
+              ShedLockCode.assertLockedTwice();
+              runElsewhere(other, application);
+            }
+          });
       application.getBean(ShedLockCode.During.class).report();
       assertThat(shipped).hasValue(1);
     }
@@ -233,12 +232,11 @@ class ShedLockMigrationIT {
   /** Neither the old code nor the new one gets its lock. */
   private static void runElsewhere(OtherThread other, ConfigurableApplicationContext application) {
     try {
-      other.call(
-          () -> {
-            application.getBean(ShedLockCode.Before.class).report();
-            assertThat(application.getBean(LockClient.class).lock("report").tryAcquire()).isEmpty();
-            return "done";
-          });
+      other.call(() -> {
+        application.getBean(ShedLockCode.Before.class).report();
+        assertThat(application.getBean(LockClient.class).lock("report").tryAcquire()).isEmpty();
+        return "done";
+      });
     } catch (Exception e) {
       throw new AssertionError(e);
     }
@@ -308,11 +306,10 @@ class ShedLockMigrationIT {
       Runnable duplicate = () -> calls(other).triesOnce(() -> runs.add("duplicate"));
 
       calls(holder)
-          .triesOnce(
-              () -> {
-                RolloutContract.start(duplicate).join();
-                runs.add("holder");
-              });
+          .triesOnce(() -> {
+            RolloutContract.start(duplicate).join();
+            runs.add("holder");
+          });
       calls(other).triesOnce(() -> runs.add("later"));
 
       assertThat(runs).containsExactly("holder", "later");

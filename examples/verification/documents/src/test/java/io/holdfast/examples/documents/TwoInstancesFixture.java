@@ -410,10 +410,9 @@ public final class TwoInstancesFixture implements AutoCloseable {
       case LOSS_NOTICED -> overtaken(call, first, second);
       case LOSS_UNNOTICED -> overtaken(call, second, first);
       case THROWS -> {
-        afterWork.set(
-            () -> {
-              throw new IllegalStateException("The work fails");
-            });
+        afterWork.set(() -> {
+          throw new IllegalStateException("The work fails");
+        });
         yield exceptionOf(call, first);
       }
       case REPEATED -> {
@@ -464,11 +463,10 @@ public final class TwoInstancesFixture implements AutoCloseable {
   private CompletableFuture<String> startUntil(
       AtomicReference<Runnable> point, Call call, CompletableFuture<Void> proceed) {
     var isReached = new AtomicBoolean();
-    point.set(
-        () -> {
-          isReached.set(true);
-          proceed.join();
-        });
+    point.set(() -> {
+      isReached.set(true);
+      proceed.join();
+    });
     CompletableFuture<String> exception = onNewThread(call, first);
     patiently().untilTrue(isReached);
     return exception;
@@ -553,18 +551,17 @@ public final class TwoInstancesFixture implements AutoCloseable {
 
   private String overtaken(Call call, ApplicationContext holder, ApplicationContext other) {
     double earlierLosses = losses(holder);
-    duringNextWork(
-        () -> {
-          masters.forEach(InMemoryRedis::reset);
-          if (masters.size() > 1) {
-            // A quorum's tokens are slightly ahead of its clocks. A real restart outlasts that.
-            masters.forEach(master -> master.advance(Duration.ofSeconds(1)));
-          }
-          if (holder == first) {
-            patiently().until(() -> losses(holder) > earlierLosses);
-          }
-          onNewThread(call, other).join();
-        });
+    duringNextWork(() -> {
+      masters.forEach(InMemoryRedis::reset);
+      if (masters.size() > 1) {
+        // A quorum's tokens are slightly ahead of its clocks. A real restart outlasts that.
+        masters.forEach(master -> master.advance(Duration.ofSeconds(1)));
+      }
+      if (holder == first) {
+        patiently().until(() -> losses(holder) > earlierLosses);
+      }
+      onNewThread(call, other).join();
+    });
     return exceptionOf(call, holder);
   }
 

@@ -21,15 +21,14 @@ class OnlyLeader {
     Thread main = Thread.currentThread();
     return locks
         .election("only")
-        .lead(
-            term -> {
-              journal.add("elected", "");
-              elected.complete(null);
-              main.join();
-              Thread.sleep(3_000);
-              journal.add("outlived main", "");
-              Thread.sleep(Long.MAX_VALUE);
-            });
+        .lead(term -> {
+          journal.add("elected", "");
+          elected.complete(null);
+          main.join();
+          Thread.sleep(3_000);
+          journal.add("outlived main", "");
+          Thread.sleep(Long.MAX_VALUE);
+        });
   }
 
   /** Lets the main thread end only when the work runs. */

@@ -44,13 +44,12 @@ class ProbedPublishers {
     /** Slows down the subscriber, so that Redis replies before the call waits for the reply. */
     private void probeEarlyReply() {
       Thread subscriber = Thread.currentThread();
-      Hooks.onEachOperator(
-          operator -> {
-            if (Thread.currentThread() == subscriber) {
-              LockSupport.parkNanos(Duration.ofMillis(10).toNanos());
-            }
-            return operator;
-          });
+      Hooks.onEachOperator(operator -> {
+        if (Thread.currentThread() == subscriber) {
+          LockSupport.parkNanos(Duration.ofMillis(10).toNanos());
+        }
+        return operator;
+      });
       Probe probe;
       do {
         probe = new Probe(journal, "Mono with an early reply");

@@ -89,11 +89,10 @@ class BoxOfficeIT {
     await()
         .atMost(Instance.TIMEOUT)
         .pollInterval(Duration.ofMillis(10))
-        .until(
-            () -> {
-              offices.deliverAnswers();
-              return all.isDone();
-            });
+        .until(() -> {
+          offices.deliverAnswers();
+          return all.isDone();
+        });
     all.join();
     System.out.printf(
         "%d seats sold, %d buyers paid, requests at the kill: %s%n",

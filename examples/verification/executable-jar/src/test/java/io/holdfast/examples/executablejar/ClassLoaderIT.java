@@ -58,20 +58,19 @@ class ClassLoaderIT {
   static Stream<String> probes() {
     Stream<String> ofClients =
         Stream.of("bean", "uri", "Lettuce client")
-            .flatMap(
-                client ->
-                    Stream.of(
-                            "lead",
-                            "lead from the common pool",
-                            "campaign",
-                            "observe",
-                            "onLost",
-                            "acquireAsync",
-                            "withLeaseAsync",
-                            "ReactiveLease",
-                            "withLock",
-                            "credentials")
-                        .map(code -> client + ": " + code));
+            .flatMap(client ->
+                Stream.of(
+                        "lead",
+                        "lead from the common pool",
+                        "campaign",
+                        "observe",
+                        "onLost",
+                        "acquireAsync",
+                        "withLeaseAsync",
+                        "ReactiveLease",
+                        "withLock",
+                        "credentials")
+                    .map(code -> client + ": " + code));
     return Stream.concat(
         ofClients,
         Stream.of(

@@ -139,17 +139,14 @@ class CacheIT {
 
   @Test
   void changeAfterALoss_isHiddenByTheOldValue() {
-    instances.duringNextWork(
-        () -> {
-          instances.redis().reset();
-          changeElsewhere();
-          patiently()
-              .pollInSameThread()
-              .untilAsserted(
-                  () ->
-                      assertThatThrownBy(LockAssert::assertHeld)
-                          .isInstanceOf(LeaseLostException.class));
-        });
+    instances.duringNextWork(() -> {
+      instances.redis().reset();
+      changeElsewhere();
+      patiently()
+          .pollInSameThread()
+          .untilAsserted(() ->
+              assertThatThrownBy(LockAssert::assertHeld).isInstanceOf(LeaseLostException.class));
+    });
     totals().total(42);
 
     assertThat(totals().total(42)).isZero();

@@ -32,11 +32,10 @@ class OwnTransactionIT {
 
     @DistributedLock("account")
     public void asAdvised() {
-      jooq.transaction(
-          transaction -> {
-            transaction.dsl().connection(work::runOn);
-            LockAssert.assertHeld();
-          });
+      jooq.transaction(transaction -> {
+        transaction.dsl().connection(work::runOn);
+        LockAssert.assertHeld();
+      });
     }
 
     @DistributedLock("account")
@@ -96,13 +95,12 @@ class OwnTransactionIT {
     instances.reset();
     DSLContext jooq = instances.first().getBean(DSLContext.class);
 
-    jooq.transaction(
-        transaction -> {
-          instances.first().getBean(Accounts.class).inTheCallersTransaction(transaction.dsl());
-          instances.second().getBean(Accounts.class).asAdvised();
+    jooq.transaction(transaction -> {
+      instances.first().getBean(Accounts.class).inTheCallersTransaction(transaction.dsl());
+      instances.second().getBean(Accounts.class).asAdvised();
 
-          assertThat(instances.runs()).isEqualTo(2);
-          assertThat(instances.commits()).isOne();
-        });
+      assertThat(instances.runs()).isEqualTo(2);
+      assertThat(instances.commits()).isOne();
+    });
   }
 }

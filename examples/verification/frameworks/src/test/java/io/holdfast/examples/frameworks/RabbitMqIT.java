@@ -178,12 +178,11 @@ class RabbitMqIT {
     String queue = instance.getBean("payments", Queue.class).getName();
     RabbitTemplate rabbit = new RabbitTemplate(connections);
     Semaphore markers = instance.getBean(Semaphore.class);
-    rabbit.invoke(
-        oneChannel -> {
-          oneChannel.convertAndSend(queue, "42");
-          oneChannel.convertAndSend(queue, new byte[1]);
-          return queue;
-        });
+    rabbit.invoke(oneChannel -> {
+      oneChannel.convertAndSend(queue, "42");
+      oneChannel.convertAndSend(queue, new byte[1]);
+      return queue;
+    });
     markers.acquire();
     if (rabbit.receive(DEAD_LETTERS) != null) {
       throw new DeadLetter();

@@ -45,20 +45,18 @@ record Figures(Map<Program, Duration> medians) {
   /** The medians of one component of the results. */
   static <T> Figures medians(Map<Program, List<T>> all, Function<T, Duration> part) {
     Map<Program, Duration> medians = new EnumMap<>(Program.class);
-    all.forEach(
-        (program, each) ->
-            medians.put(program, median(each.stream().map(part).toArray(Duration[]::new))));
+    all.forEach((program, each) ->
+        medians.put(program, median(each.stream().map(part).toArray(Duration[]::new))));
     return new Figures(medians);
   }
 
   /** Subtracts the other times, with a minimum of zero. */
   Figures minus(Figures others) {
     Map<Program, Duration> rest = new EnumMap<>(Program.class);
-    medians.forEach(
-        (program, time) -> {
-          Duration more = time.minus(others.medians.getOrDefault(program, Duration.ZERO));
-          rest.put(program, more.isNegative() ? Duration.ZERO : more);
-        });
+    medians.forEach((program, time) -> {
+      Duration more = time.minus(others.medians.getOrDefault(program, Duration.ZERO));
+      rest.put(program, more.isNegative() ? Duration.ZERO : more);
+    });
     return new Figures(rest);
   }
 

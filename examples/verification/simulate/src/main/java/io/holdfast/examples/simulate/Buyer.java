@@ -102,15 +102,14 @@ final class Buyer {
     lease
         .reserveAsync(booking.owner(), time)
         .whenComplete(
-            world.failOnException(
-                (done, failure) -> {
-                  if (failure == null) {
-                    reserved(booking, start, time);
-                  } else {
-                    refused("has not reserved " + booking, failure);
-                  }
-                  ended.complete(null);
-                }));
+            world.failOnException((done, failure) -> {
+              if (failure == null) {
+                reserved(booking, start, time);
+              } else {
+                refused("has not reserved " + booking, failure);
+              }
+              ended.complete(null);
+            }));
     return ended;
   }
 

@@ -38,29 +38,26 @@ record JobInstance(String name, JobRecords records, Machine machine, World world
   void call(int time) {
     String prefix = " " + time + ":";
     send(null)
-        .thenAccept(
-            stored -> {
-              if (!stored.contains(prefix)) {
-                String started = stored + prefix + name.substring(name.indexOf('-') + 1) + ';';
-                send(new JobUpdate(stored, started, Duration.ofDays(7)))
-                    .thenAccept(
-                        reply -> {
-                          if (reply.equals(started)) {
-                            world.judge().jobRuns(name, time);
-                          }
-                        });
-              }
-            });
+        .thenAccept(stored -> {
+          if (!stored.contains(prefix)) {
+            String started = stored + prefix + name.substring(name.indexOf('-') + 1) + ';';
+            send(new JobUpdate(stored, started, Duration.ofDays(7)))
+                .thenAccept(reply -> {
+                  if (reply.equals(started)) {
+                    world.judge().jobRuns(name, time);
+                  }
+                });
+          }
+        });
   }
 
   private CompletionStage<String> send(@Nullable JobUpdate update) {
     String before = world.judge().jobRecord();
     return records
         .send(Worker.LOCK, update, (first, second, now) -> second)
-        .thenApply(
-            reply -> {
-              world.judge().jobReplied(name, before, reply.record());
-              return reply.record();
-            });
+        .thenApply(reply -> {
+          world.judge().jobReplied(name, before, reply.record());
+          return reply.record();
+        });
   }
 }

@@ -114,11 +114,10 @@ final class Judge {
     judgePermits(grant, earlier);
     reservations
         .holder()
-        .ifPresent(
-            booking ->
-                overlap(
-                    "%s was granted %s while it is reserved as %s"
-                        .formatted(grant.client(), grant.want(), booking)));
+        .ifPresent(booking ->
+            overlap(
+                "%s was granted %s while it is reserved as %s"
+                    .formatted(grant.client(), grant.want(), booking)));
     earlier.add(grant);
     current.add(grant);
     if (grant.isFixed()) {

@@ -405,11 +405,10 @@ final class Link implements RedisNode {
     }
     connected = true;
     lastArrival = 0;
-    client.receive(
-        () -> {
-          subscribe();
-          onConnected.forEach(Runnable::run);
-          onChanged.accept(null); // The master tracked no keys in the meantime.
-        });
+    client.receive(() -> {
+      subscribe();
+      onConnected.forEach(Runnable::run);
+      onChanged.accept(null); // The master tracked no keys in the meantime.
+    });
   }
 }

@@ -135,13 +135,12 @@ final class Machine implements ClientRuntime, TimeSource {
   private static boolean isInTimerTask() {
     List<String> callers =
         StackWalker.getInstance()
-            .walk(
-                frames ->
-                    frames
-                        .skip(2)
-                        .dropWhile(frame -> frame.getMethodName().equals("nanoTime"))
-                        .map(StackWalker.StackFrame::getClassName)
-                        .toList());
+            .walk(frames ->
+                frames
+                    .skip(2)
+                    .dropWhile(frame -> frame.getMethodName().equals("nanoTime"))
+                    .map(StackWalker.StackFrame::getClassName)
+                    .toList());
     return callers.get(0).startsWith("io.holdfast.lock.")
         && !callers.get(0).contains("TimerQueue")
         && !callers.get(0).contains("RunningTime")

@@ -49,38 +49,32 @@ record MovingJob(String name, LockClient locks, Machine machine, World world) {
   void call(int time) {
     String entry = " " + time + ":";
     send(null)
-        .thenAccept(
-            stored -> {
-              if (!stored.contains(entry) && world.isOpen(locks)) {
-                locks
-                    .lock(Worker.LOCK)
-                    .tryAcquireAsync(Duration.ZERO)
-                    .thenAccept(
-                        held ->
-                            held.ifPresent(
-                                lease ->
-                                    run(time, entry)
-                                        .whenComplete((none, failure) -> lease.releaseAsync())));
-              }
-            });
+        .thenAccept(stored -> {
+          if (!stored.contains(entry) && world.isOpen(locks)) {
+            locks
+                .lock(Worker.LOCK)
+                .tryAcquireAsync(Duration.ZERO)
+                .thenAccept(held ->
+                    held.ifPresent(lease ->
+                        run(time, entry).whenComplete((none, failure) -> lease.releaseAsync())));
+          }
+        });
   }
 
   private CompletionStage<Void> run(int time, String entry) {
     return send(null)
-        .thenCompose(
-            stored -> {
-              if (stored.contains(entry)) {
-                return CompletableFuture.completedStage(null);
-              }
-              String started = stored + entry + name.substring(name.indexOf('-') + 1) + ';';
-              return send(new JobUpdate(stored, started, Duration.ofDays(7)))
-                  .thenAccept(
-                      reply -> {
-                        if (reply.equals(started)) {
-                          world.judge().jobRuns(name, time);
-                        }
-                      });
-            });
+        .thenCompose(stored -> {
+          if (stored.contains(entry)) {
+            return CompletableFuture.completedStage(null);
+          }
+          String started = stored + entry + name.substring(name.indexOf('-') + 1) + ';';
+          return send(new JobUpdate(stored, started, Duration.ofDays(7)))
+              .thenAccept(reply -> {
+                if (reply.equals(started)) {
+                  world.judge().jobRuns(name, time);
+                }
+              });
+        });
   }
 
   private CompletionStage<String> send(@Nullable JobUpdate update) {

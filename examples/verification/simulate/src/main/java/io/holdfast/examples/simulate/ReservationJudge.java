@@ -81,9 +81,8 @@ final class ReservationJudge {
         .filter(other -> !other.equals(booking))
         .map(other -> "it is reserved as " + other)
         .or(() -> judge.mutexHolder().map(grant -> grant.client() + " holds " + grant.want()))
-        .ifPresent(
-            other ->
-                judge.overlap("%s has reserved %s while %s".formatted(client, booking, other)));
+        .ifPresent(other ->
+            judge.overlap("%s has reserved %s while %s".formatted(client, booking, other)));
     reservations.add(reservation);
   }
 
@@ -126,11 +125,9 @@ final class ReservationJudge {
   private boolean holds(Reservation reservation) {
     return lasts(reservation.startNanos(), reservation.time())
         && resumesOf(reservation).stream()
-            .allMatch(
-                call ->
-                    call.grantedAtNanos < reservation.startNanos()
-                        && lasts(
-                            Math.max(call.startNanos, reservation.startNanos()), call.leaseTime));
+            .allMatch(call ->
+                call.grantedAtNanos < reservation.startNanos()
+                    && lasts(Math.max(call.startNanos, reservation.startNanos()), call.leaseTime));
   }
 
   /** Returns the calls whose requests may have found this reservation. */

@@ -650,11 +650,10 @@ record Schedule(
   /** Returns how much longer a master may keep a key because its clock was set back. */
   long setBackNanos() {
     return faults.stream()
-        .mapToLong(
-            planned ->
-                planned.fault() instanceof Fault.ClockJumps jump
-                    ? Math.max(0, -jump.micros() * 1_000)
-                    : 0)
+        .mapToLong(planned ->
+            planned.fault() instanceof Fault.ClockJumps jump
+                ? Math.max(0, -jump.micros() * 1_000)
+                : 0)
         .sum();
   }
 

@@ -294,24 +294,23 @@ final class Worker {
     attempt
         .granted()
         .whenComplete(
-            world.failOnException(
-                (lease, failure) -> {
-                  waiting--;
-                  world.judgePlaces(this, world.schedule().maxWaiters());
-                  world.judge().waitsNoLonger(request, lease != null);
-                  long late = machine.nanoTime() - limit - lookupNanos(failure);
-                  if (late > 0 && pauses == machine.pauses()) {
-                    late(late);
-                  }
-                  if (lease != null) {
-                    work(
-                        attempt,
-                        lease,
-                        new Judge.Grant(lease, want, isFixed, machine, name, machine.nanoTime()));
-                  } else {
-                    refused(failure, options.waitTime());
-                  }
-                }));
+            world.failOnException((lease, failure) -> {
+              waiting--;
+              world.judgePlaces(this, world.schedule().maxWaiters());
+              world.judge().waitsNoLonger(request, lease != null);
+              long late = machine.nanoTime() - limit - lookupNanos(failure);
+              if (late > 0 && pauses == machine.pauses()) {
+                late(late);
+              }
+              if (lease != null) {
+                work(
+                    attempt,
+                    lease,
+                    new Judge.Grant(lease, want, isFixed, machine, name, machine.nanoTime()));
+              } else {
+                refused(failure, options.waitTime());
+              }
+            }));
     return attempt;
   }
 
@@ -321,24 +320,22 @@ final class Worker {
 
   /** Makes an extra call at once, as after a double click. */
   void callBeside(Consumer<Buyer> call) {
-    machine.receive(
-        () -> {
-          if (!world.isEnding() && !closed) {
-            extraCalls++;
-            call.accept(buyer);
-          }
-        });
+    machine.receive(() -> {
+      if (!world.isEnding() && !closed) {
+        extraCalls++;
+        call.accept(buyer);
+      }
+    });
   }
 
   /** Waits for a call of its buyer. */
   <T> void await(CompletionStage<T> call, BiConsumer<T, Throwable> callback) {
     waiting++;
     call.whenComplete(
-        world.failOnException(
-            (result, failure) -> {
-              waiting--;
-              callback.accept(result, failure);
-            }));
+        world.failOnException((result, failure) -> {
+          waiting--;
+          callback.accept(result, failure);
+        }));
   }
 
   /** Called when a call has ended without a lease. */
@@ -370,20 +367,18 @@ final class Worker {
       want.lock(locks, "burst-" + i % names, options)
           .acquireAsync()
           .whenComplete(
-              world.failOnException(
-                  (lease, failure) -> {
-                    if (machine.nanoTime() - limit > 0) {
-                      late(machine.nanoTime() - limit);
-                    }
-                    if (lease == null) {
-                      waiting--;
-                      world.judge().refused(name, failure);
-                    } else {
-                      later(
-                          2 * waitTime.toNanos(),
-                          () -> lease.releaseAsync().thenRun(() -> waiting--));
-                    }
-                  }));
+              world.failOnException((lease, failure) -> {
+                if (machine.nanoTime() - limit > 0) {
+                  late(machine.nanoTime() - limit);
+                }
+                if (lease == null) {
+                  waiting--;
+                  world.judge().refused(name, failure);
+                } else {
+                  later(
+                      2 * waitTime.toNanos(), () -> lease.releaseAsync().thenRun(() -> waiting--));
+                }
+              }));
     }
   }
 
@@ -407,11 +402,10 @@ final class Worker {
     locks
         .lock(name + "-" + freeLocks++)
         .tryAcquireAsync(Duration.ZERO)
-        .thenCompose(
-            lease ->
-                lease.isPresent()
-                    ? lease.get().releaseAsync().thenApply(ReleaseResult::name)
-                    : CompletableFuture.completedStage("held by another"))
+        .thenCompose(lease ->
+            lease.isPresent()
+                ? lease.get().releaseAsync().thenApply(ReleaseResult::name)
+                : CompletableFuture.completedStage("held by another"))
         .exceptionally(Throwable::getMessage)
         .thenAccept(result -> world.judge().triedFreeLock(name, result));
   }
@@ -527,15 +521,14 @@ final class Worker {
         .readWriteLock(LOCK)
         .downgradeAsync(writer.lease())
         .whenComplete(
-            world.failOnException(
-                (lease, failure) -> {
-                  if (lease == null) {
-                    giveBack(attempt, writer);
-                    return;
-                  }
-                  holding--;
-                  workWith(lease, Want.READER, /* isFixed= */ false);
-                }));
+            world.failOnException((lease, failure) -> {
+              if (lease == null) {
+                giveBack(attempt, writer);
+                return;
+              }
+              holding--;
+              workWith(lease, Want.READER, /* isFixed= */ false);
+            }));
   }
 
   /**
@@ -581,17 +574,16 @@ final class Worker {
     attempt
         .end()
         .whenComplete(
-            world.failOnException(
-                (result, failure) -> {
-                  if (isLost && failure == null) {
-                    world.judge().unreported(name);
-                  } else if (!isLost && isOnServer && failure != null) {
-                    world.judge().reportedInVain(name, failure);
-                  }
-                  holding--;
-                  world.judge().ending(grant);
-                  world.oneIsIdle();
-                  later(pauseNanos(0, 30), nextCall);
-                }));
+            world.failOnException((result, failure) -> {
+              if (isLost && failure == null) {
+                world.judge().unreported(name);
+              } else if (!isLost && isOnServer && failure != null) {
+                world.judge().reportedInVain(name, failure);
+              }
+              holding--;
+              world.judge().ending(grant);
+              world.oneIsIdle();
+              later(pauseNanos(0, 30), nextCall);
+            }));
   }
 }

@@ -91,10 +91,9 @@ class WorldTest {
     RuntimeException bug = new IllegalStateException("a bug in a worker");
     CompletableFuture.completedStage("granted")
         .whenComplete(
-            world.failOnException(
-                (result, failure) -> {
-                  throw bug;
-                }));
+            world.failOnException((result, failure) -> {
+              throw bug;
+            }));
 
     assertThatThrownBy(world::run).isSameAs(bug);
   }
@@ -105,13 +104,12 @@ class WorldTest {
         .mapToObj(Schedule::ofOneServer)
         .filter(any -> any.kind() == Schedule.Kind.ONE_SERVER && any.scale() > 1)
         .limit(20)
-        .map(
-            schedule -> {
-              long nanos = schedule.lengthNanos() / 8;
-              Fault loss = new Fault.PacketsDropped(0, 0, nanos, retransmission.toNanos());
-              long atNanos = schedule.lengthNanos() - nanos;
-              return schedule.with(List.of(new Schedule.Planned(atNanos, loss)));
-            })
+        .map(schedule -> {
+          long nanos = schedule.lengthNanos() / 8;
+          Fault loss = new Fault.PacketsDropped(0, 0, nanos, retransmission.toNanos());
+          long atNanos = schedule.lengthNanos() - nanos;
+          return schedule.with(List.of(new Schedule.Planned(atNanos, loss)));
+        })
         .flatMap(schedule -> new World(schedule, false).run().violations().stream())
         .toList();
   }

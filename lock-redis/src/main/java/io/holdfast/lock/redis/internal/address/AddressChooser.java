@@ -55,10 +55,8 @@ public final class AddressChooser {
         Timeouts.copy(ended, time, AddressRace.HEAD_START, over -> over.complete(null));
     headStart
         .thenCompose(over -> answer)
-        .thenCompose(
-            all ->
-                AddressRace.run(
-                    all, next -> next.equals(lastGood) ? early : connect.apply(next), time))
+        .thenCompose(all ->
+            AddressRace.run(all, next -> next.equals(lastGood) ? early : connect.apply(next), time))
         .thenApply(result::complete)
         .exceptionally(result::completeExceptionally);
     return result;

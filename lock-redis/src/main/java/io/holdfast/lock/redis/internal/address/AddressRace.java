@@ -67,15 +67,14 @@ public final class AddressRace<T> {
     // In a stage, so that the race goes on whatever the action throws.
     CompletableFuture.completedStage(addresses.get(index))
         .thenCompose(action)
-        .whenComplete(
-            (value, failure) -> {
-              if (failure == null) {
-                result.complete(value);
-              } else {
-                onFailure(failure);
-                start(index + 1);
-              }
-            });
+        .whenComplete((value, failure) -> {
+          if (failure == null) {
+            result.complete(value);
+          } else {
+            onFailure(failure);
+            start(index + 1);
+          }
+        });
   }
 
   /** Reports the first failure, unless a later one needs a correction, such as a wrong password. */

@@ -22,12 +22,11 @@ final class HandshakeCommands extends ChannelOutboundHandlerAdapter {
   public void write(ChannelHandlerContext context, Object request, ChannelPromise written) {
     if (request instanceof RedisCommand<?, ?, ?> command) {
       var unused =
-          handshake.whenComplete(
-              (done, failure) -> {
-                if (failure != null) {
-                  command.completeExceptionally(failure);
-                }
-              });
+          handshake.whenComplete((done, failure) -> {
+            if (failure != null) {
+              command.completeExceptionally(failure);
+            }
+          });
     }
     if (handshake.isDone()) {
       context.pipeline().remove(this);

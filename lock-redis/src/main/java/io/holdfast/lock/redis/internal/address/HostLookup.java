@@ -87,13 +87,12 @@ public final class HostLookup implements RedisConnectionStateListener, AutoClose
               }
               return null;
             })
-        .thenCompose(
-            found ->
-                // An application's resolver may implement only the method that Lettuce calls.
-                found == null || found.isEmpty()
-                    ? stageOf(resolver.resolve(name)).thenApply(one -> List.of(named(name, one)))
-                    : CompletableFuture.completedStage(
-                        found.stream().map(one -> named(name, one)).distinct().toList()));
+        .thenCompose(found ->
+            // An application's resolver may implement only the method that Lettuce calls.
+            found == null || found.isEmpty()
+                ? stageOf(resolver.resolve(name)).thenApply(one -> List.of(named(name, one)))
+                : CompletableFuture.completedStage(
+                    found.stream().map(one -> named(name, one)).distinct().toList()));
   }
 
   /**
@@ -111,14 +110,13 @@ public final class HostLookup implements RedisConnectionStateListener, AutoClose
   /** Returns a stage that completes with the result of a lookup. */
   static <T> CompletionStage<T> stageOf(Future<? extends T> future) {
     CompletableFuture<T> stage = new CompletableFuture<>();
-    future.addListener(
-        done -> {
-          if (done.isSuccess()) {
-            stage.complete(future.getNow());
-          } else {
-            stage.completeExceptionally(done.cause());
-          }
-        });
+    future.addListener(done -> {
+      if (done.isSuccess()) {
+        stage.complete(future.getNow());
+      } else {
+        stage.completeExceptionally(done.cause());
+      }
+    });
     return stage;
   }
 

@@ -129,15 +129,14 @@ final class KnownAddresses {
     // In a stage, so that the answer completes whatever the resolver throws.
     CompletableFuture.completedStage(resolver)
         .thenCompose(Supplier::get)
-        .whenComplete(
-            (answer, failure) -> {
-              if (failure == null) {
-                lookup.answer().complete(remember(answer));
-              } else {
-                lookupFailed(now);
-                lookup.answer().completeExceptionally(failure);
-              }
-            });
+        .whenComplete((answer, failure) -> {
+          if (failure == null) {
+            lookup.answer().complete(remember(answer));
+          } else {
+            lookupFailed(now);
+            lookup.answer().completeExceptionally(failure);
+          }
+        });
     return lookup.answer();
   }
 

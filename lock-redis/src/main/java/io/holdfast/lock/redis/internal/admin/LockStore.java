@@ -101,11 +101,10 @@ final class LockStore {
    */
   CompletionStage<?> scan(String prefix, Visitor visitor) {
     String pattern = keys.pattern(prefix);
-    return onMajority(
-        copy ->
-            Stages.allOf(
-                copy.scanners().stream()
-                    .map(master -> scan(master, KeyScanner.START, pattern, visitor))));
+    return onMajority(copy ->
+        Stages.allOf(
+            copy.scanners().stream()
+                .map(master -> scan(master, KeyScanner.START, pattern, visitor))));
   }
 
   private CompletionStage<Void> scan(
@@ -167,10 +166,9 @@ final class LockStore {
             .toArray(String[]::new);
     String areMutexes = locks.get(0).type() == LockType.MUTEX ? "1" : "0";
     String maxGrants = Integer.toString(StoredLock.MAX_GRANTS);
-    return onMajority(
-            copy ->
-                copy.read(Scripts.READ_LOCKS, scriptKeys, areMutexes, maxGrants)
-                    .whenComplete((reply, failure) -> skipAfter(failure, copy)))
+    return onMajority(copy ->
+            copy.read(Scripts.READ_LOCKS, scriptKeys, areMutexes, maxGrants)
+                .whenComplete((reply, failure) -> skipAfter(failure, copy)))
         .thenAcceptAsync(
             replies -> {
               Map<Integer, List<Grant>> grants = parse(replies);
@@ -245,17 +243,16 @@ final class LockStore {
     List<CompletableFuture<T>> replies =
         asked.stream().map(copy -> request.apply(copy).toCompletableFuture()).toList();
     return Stages.allOf(replies.stream())
-        .handle(
-            (any, failure) -> {
-              List<CompletableFuture<T>> received =
-                  replies.stream().filter(reply -> !reply.isCompletedExceptionally()).toList();
-              if (received.size() < copies.majority()) {
-                throw failure instanceof CompletionException wrapped
-                    ? wrapped
-                    : new CompletionException(failure);
-              }
-              return received.stream().map(CompletableFuture::join).toList();
-            });
+        .handle((any, failure) -> {
+          List<CompletableFuture<T>> received =
+              replies.stream().filter(reply -> !reply.isCompletedExceptionally()).toList();
+          if (received.size() < copies.majority()) {
+            throw failure instanceof CompletionException wrapped
+                ? wrapped
+                : new CompletionException(failure);
+          }
+          return received.stream().map(CompletableFuture::join).toList();
+        });
   }
 
   private static <T> List<List<T>> partition(List<T> all, int size) {

@@ -32,10 +32,9 @@ final class SerialTasks {
     CompletableFuture<Void> done = new CompletableFuture<>();
     return last.getAndSet(done)
         .thenComposeAsync(any -> task.get(), threads)
-        .whenComplete(
-            (result, failure) -> {
-              space.release();
-              done.complete(null);
-            });
+        .whenComplete((result, failure) -> {
+          space.release();
+          done.complete(null);
+        });
   }
 }

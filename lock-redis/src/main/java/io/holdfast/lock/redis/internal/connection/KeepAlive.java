@@ -82,14 +82,12 @@ public final class KeepAlive {
     // In a stage, so that a PING that throws counts as one without a reply.
     CompletableFuture.completedStage(connection)
         .thenCompose(Connection::ping)
-        .whenComplete(
-            (pong, failure) -> {
-              // An error is a reply, too: the user may lack the permission.
-              if (failure == null
-                  || Failures.root(failure) instanceof RedisCommandExecutionException) {
-                hasReplied.set(true);
-              }
-            });
+        .whenComplete((pong, failure) -> {
+          // An error is a reply, too: the user may lack the permission.
+          if (failure == null || Failures.root(failure) instanceof RedisCommandExecutionException) {
+            hasReplied.set(true);
+          }
+        });
   }
 
   private record OfLettuce(StatefulRedisConnection<String, String> connection)

@@ -149,12 +149,11 @@ final class HostWatch {
     if (connection.isInUse() && !sameServer.contains(master)) {
       connection
           .probe(master)
-          .thenAccept(
-              probe -> {
-                if (!probe.isSameServer()) {
-                  connection.moveTo(probe.address());
-                }
-              })
+          .thenAccept(probe -> {
+            if (!probe.isSameServer()) {
+              connection.moveTo(probe.address());
+            }
+          })
           .exceptionally(this::ignore);
     }
   }
@@ -175,19 +174,18 @@ final class HostWatch {
     long answeredAt = time.nanoTime();
     move = null; // Unless the probe finds another master.
     return AddressRace.run(answer, connection::probe, time)
-        .thenCompose(
-            probe -> {
-              if (probe.isSameServer()) {
-                sameServer.add(probe.address());
-                return DONE;
-              }
-              if (pending != null) {
-                connection.moveTo(probe.address());
-                return DONE;
-              }
-              move = new Move(probe.address(), answeredAt);
-              return leaveIfUnhealthy(probe.address());
-            });
+        .thenCompose(probe -> {
+          if (probe.isSameServer()) {
+            sameServer.add(probe.address());
+            return DONE;
+          }
+          if (pending != null) {
+            connection.moveTo(probe.address());
+            return DONE;
+          }
+          move = new Move(probe.address(), answeredAt);
+          return leaveIfUnhealthy(probe.address());
+        });
   }
 
   private static boolean isConfirmed(Move pending, long askedAt) {
@@ -197,12 +195,11 @@ final class HostWatch {
   private CompletionStage<Void> leaveIfUnhealthy(InetSocketAddress master) {
     return connection
         .isHealthy()
-        .thenAccept(
-            isHealthy -> {
-              if (!isHealthy) {
-                connection.moveTo(master);
-              }
-            });
+        .thenAccept(isHealthy -> {
+          if (!isHealthy) {
+            connection.moveTo(master);
+          }
+        });
   }
 
   /** Probes the additional addresses of an answer. The next check does not wait for that. */

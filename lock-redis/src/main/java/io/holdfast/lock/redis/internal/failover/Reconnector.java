@@ -109,11 +109,10 @@ public final class Reconnector<C extends Reconnector.Connection> {
   static <T> CompletionStage<T> endIfFailed(
       CompletionStage<T> step, Supplier<CompletionStage<Void>> end) {
     // Not exceptionallyCompose, which never completes on Lettuce's future for a connection.
-    return step.handle(
-            (result, failure) ->
-                failure == null
-                    ? CompletableFuture.completedStage(result)
-                    : end.get().thenCompose(ended -> CompletableFuture.<T>failedStage(failure)))
+    return step.handle((result, failure) ->
+            failure == null
+                ? CompletableFuture.completedStage(result)
+                : end.get().thenCompose(ended -> CompletableFuture.<T>failedStage(failure)))
         .thenCompose(stage -> stage);
   }
 
@@ -288,13 +287,12 @@ public final class Reconnector<C extends Reconnector.Connection> {
       // In a stage, so that the connection is replaced even if closing it throws.
       CompletableFuture.completedStage(connection)
           .thenCompose(Connection::end)
-          .whenComplete(
-              (done, failure) -> {
-                if (failure != null) {
-                  LOG.debug("A connection did not close properly", failure);
-                }
-                ended.complete(null);
-              });
+          .whenComplete((done, failure) -> {
+            if (failure != null) {
+              LOG.debug("A connection did not close properly", failure);
+            }
+            ended.complete(null);
+          });
       return ended;
     }
   }
@@ -337,14 +335,13 @@ public final class Reconnector<C extends Reconnector.Connection> {
       }
 
       run()
-          .whenComplete(
-              (used, failure) -> {
-                if (failure != null && !isOver()) {
-                  owner.failed(failure);
-                  time.schedule(nextBackoff(), next);
-                }
-                ended.complete(null);
-              });
+          .whenComplete((used, failure) -> {
+            if (failure != null && !isOver()) {
+              owner.failed(failure);
+              time.schedule(nextBackoff(), next);
+            }
+            ended.complete(null);
+          });
     }
 
     /** In a stage, so that the search goes on whatever the owner throws. */

@@ -215,13 +215,12 @@ final class Sentinel implements Reconnector.Owner<Sentinel.Events> {
     CompletionStage<Set<Peer>> peers =
         ask(sentinel, "sentinels").thenApply(Sentinel::peers).exceptionally(refused -> Set.of());
     return verifyId(sentinel, requiredId)
-        .thenCompose(
-            verified -> {
-              if (address != null) {
-                askId(sentinel).thenAccept(id -> lastId = id);
-              }
-              return master(sentinel);
-            })
+        .thenCompose(verified -> {
+          if (address != null) {
+            askId(sentinel).thenAccept(id -> lastId = id);
+          }
+          return master(sentinel);
+        })
         .thenCombine(peers, Reply::new);
   }
 
@@ -232,13 +231,12 @@ final class Sentinel implements Reconnector.Owner<Sentinel.Events> {
       return CompletableFuture.completedStage(null);
     }
     return askId(sentinel)
-        .thenAccept(
-            id -> {
-              if (!id.equals(requiredId)) {
-                throw BackendException.transientFailure(
-                    "%s:%s is another Sentinel now".formatted(uri.getHost(), uri.getPort()), null);
-              }
-            });
+        .thenAccept(id -> {
+          if (!id.equals(requiredId)) {
+            throw BackendException.transientFailure(
+                "%s:%s is another Sentinel now".formatted(uri.getHost(), uri.getPort()), null);
+          }
+        });
   }
 
   private static CompletionStage<String> askId(RedisAsyncCommands<String, String> sentinel) {
@@ -370,29 +368,28 @@ final class Sentinel implements Reconnector.Owner<Sentinel.Events> {
   private CompletionStage<Events> open(@Nullable InetSocketAddress address) {
     CompletionStage<StatefulRedisPubSubConnection<String, String>> connecting =
         PinningClient.pinned(address, () -> FetchedCredentials.connectPubSub(client, uri));
-    return connecting.thenCompose(
-        connection -> {
-          Events opened = new Events(connection, address);
-          connection.addListener(
-              new RedisPubSubAdapter<String, String>() {
-                @Override
-                public void message(String pattern, String event, String details) {
-                  if ((" " + details + " ").contains(" " + masterName + " ")) {
-                    onEvent.run();
-                  }
-                }
-              });
-          connection.addListener(
-              new RedisConnectionStateListener() {
-                @Override
-                public void onRedisDisconnected(RedisChannelHandler<?, ?> lost) {
-                  onLost(opened);
-                }
-              });
-          KeepAlive.start(connection, () -> onLost(opened));
-          return Reconnector.endIfFailed(connection.async().psubscribe(EVENTS), opened::end)
-              .thenApply(subscribed -> opened);
-        });
+    return connecting.thenCompose(connection -> {
+      Events opened = new Events(connection, address);
+      connection.addListener(
+          new RedisPubSubAdapter<String, String>() {
+            @Override
+            public void message(String pattern, String event, String details) {
+              if ((" " + details + " ").contains(" " + masterName + " ")) {
+                onEvent.run();
+              }
+            }
+          });
+      connection.addListener(
+          new RedisConnectionStateListener() {
+            @Override
+            public void onRedisDisconnected(RedisChannelHandler<?, ?> lost) {
+              onLost(opened);
+            }
+          });
+      KeepAlive.start(connection, () -> onLost(opened));
+      return Reconnector.endIfFailed(connection.async().psubscribe(EVENTS), opened::end)
+          .thenApply(subscribed -> opened);
+    });
   }
 
   private void onLost(Events lost) {

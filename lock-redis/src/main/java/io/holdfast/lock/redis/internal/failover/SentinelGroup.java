@@ -87,11 +87,10 @@ final class SentinelGroup implements SentinelRoute.Sentinels {
       isFirst = !hasAnswered;
     }
     return members().stream()
-        .map(
-            one ->
-                one.query(isFirst)
-                    .whenComplete((reply, failure) -> onReply(one, reply))
-                    .thenApply(Sentinel.Reply::master))
+        .map(one ->
+            one.query(isFirst)
+                .whenComplete((reply, failure) -> onReply(one, reply))
+                .thenApply(Sentinel.Reply::master))
         .toList();
   }
 

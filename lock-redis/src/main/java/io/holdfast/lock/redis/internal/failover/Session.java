@@ -111,13 +111,12 @@ public final class Session implements Reconnector.Connection {
     CompletionStage<StatefulRedisPubSubConnection<String, String>> second =
         subscribes ? destination.openMessages() : null;
     CompletionStage<Session> opening =
-        first.handle(
-            (commands, failure) -> {
-              if (failure != null) {
-                throw Failures.at(destination.address(), failure);
-              }
-              return new Session(destination, endpoint, master, commands, second);
-            });
+        first.handle((commands, failure) -> {
+          if (failure != null) {
+            throw Failures.at(destination.address(), failure);
+          }
+          return new Session(destination, endpoint, master, commands, second);
+        });
     return second == null
         ? opening
         : Reconnector.endIfFailed(opening, () -> Closing.whenOpened(second));
@@ -285,15 +284,14 @@ public final class Session implements Reconnector.Connection {
     return new ServerCheck(server)
         .subscribers(own)
         .exceptionally(refused -> 1L) // Without permission for PUBSUB NUMSUB the check is skipped.
-        .thenCompose(
-            receivers ->
-                receivers > 0
-                    ? CompletableFuture.completedStage(null)
-                    : CompletableFuture.failedStage(
-                        BackendException.transientFailure(
-                            "%s led to two different servers; use an address that leads to the master only"
-                                .formatted(address()),
-                            null)));
+        .thenCompose(receivers ->
+            receivers > 0
+                ? CompletableFuture.completedStage(null)
+                : CompletableFuture.failedStage(
+                    BackendException.transientFailure(
+                        "%s led to two different servers; use an address that leads to the master only"
+                            .formatted(address()),
+                        null)));
   }
 
   @Override

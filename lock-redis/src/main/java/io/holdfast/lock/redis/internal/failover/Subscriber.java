@@ -84,16 +84,15 @@ final class Subscriber {
 
   private void subscribe(Session session, Registration wanted) {
     CompletionStage<Void> subscribing = session.subscribe(wanted.subscription());
-    subscribing.whenComplete(
-        (subscribed, failure) -> {
-          if (failure == null) {
-            wanted.subscribed(session);
-            return;
-          }
-          BackendException cause = Failures.at(session.address(), failure);
-          if (!givesUp(cause)) {
-            master.replace(session, Reason.INCOMPLETE, cause);
-          }
-        });
+    subscribing.whenComplete((subscribed, failure) -> {
+      if (failure == null) {
+        wanted.subscribed(session);
+        return;
+      }
+      BackendException cause = Failures.at(session.address(), failure);
+      if (!givesUp(cause)) {
+        master.replace(session, Reason.INCOMPLETE, cause);
+      }
+    });
   }
 }

@@ -49,23 +49,21 @@ record BatchAcquisition(ScriptExecutor redis, RedisKeys keys, ScriptArguments ar
               .toCompletableFuture());
     }
     return Stages.allOf(answers.stream())
-        .handle(
-            (done, failure) -> {
-              if (failure == null) {
-                return replies(answers);
-              }
-              Throwable cause = Stages.unwrap(failure);
-              boolean mayHaveEffect = !answers.stream().allMatch(BatchAcquisition::hasNoEffect);
-              throw new CompletionException(
-                  mayHaveEffect ? ReplicaAcknowledger.afterGrant(cause) : cause);
-            });
+        .handle((done, failure) -> {
+          if (failure == null) {
+            return replies(answers);
+          }
+          Throwable cause = Stages.unwrap(failure);
+          boolean mayHaveEffect = !answers.stream().allMatch(BatchAcquisition::hasNoEffect);
+          throw new CompletionException(
+              mayHaveEffect ? ReplicaAcknowledger.afterGrant(cause) : cause);
+        });
   }
 
   private static boolean hasNoEffect(CompletableFuture<List<Long>> answer) {
     return answer
-        .handle(
-            (reply, failure) ->
-                Stages.unwrap(failure) instanceof BackendException known && known.isWithoutEffect())
+        .handle((reply, failure) ->
+            Stages.unwrap(failure) instanceof BackendException known && known.isWithoutEffect())
         .join();
   }
 

@@ -98,22 +98,20 @@ public final class BatchRenewal {
     for (List<Integer> part : parts) {
       sent.add(
           send(part.stream().map(renewals::get).toList())
-              .thenAccept(
-                  some -> {
-                    for (int i = 0; i < part.size(); i++) {
-                      replies[part.get(i)] = some.get(i);
-                    }
-                  })
+              .thenAccept(some -> {
+                for (int i = 0; i < part.size(); i++) {
+                  replies[part.get(i)] = some.get(i);
+                }
+              })
               .toCompletableFuture());
     }
     return CompletableFuture.allOf(sent.toArray(CompletableFuture[]::new))
-        .handle(
-            (done, failure) -> {
-              if (sent.stream().allMatch(CompletableFuture::isCompletedExceptionally)) {
-                throw (CompletionException) failure; // As allOf promises.
-              }
-              return new RenewalReplies(List.of(replies), failure);
-            });
+        .handle((done, failure) -> {
+          if (sent.stream().allMatch(CompletableFuture::isCompletedExceptionally)) {
+            throw (CompletionException) failure; // As allOf promises.
+          }
+          return new RenewalReplies(List.of(replies), failure);
+        });
   }
 
   private CompletionStage<List<RenewalReply>> send(List<Renewal> renewals) {
@@ -153,13 +151,11 @@ public final class BatchRenewal {
     CompletionStage<List<Long>> renewed = run(List.of(atLeast), lease);
     return deadlines
         .of(renewal)
-        .thenCompose(
-            deadline ->
-                deadline.isEmpty()
-                    ? renewed.thenApply(first -> onFirstStepOnly(lease, first))
-                    : shorten(renewal, deadline.getAsLong())
-                        .thenCombine(
-                            renewed, (second, first) -> onBothSteps(renewal, first, second)));
+        .thenCompose(deadline ->
+            deadline.isEmpty()
+                ? renewed.thenApply(first -> onFirstStepOnly(lease, first))
+                : shorten(renewal, deadline.getAsLong())
+                    .thenCombine(renewed, (second, first) -> onBothSteps(renewal, first, second)));
   }
 
   private List<RenewalReply> onBothSteps(
@@ -202,9 +198,8 @@ public final class BatchRenewal {
     Renewal first = renewals.get(0);
     boolean areAlike =
         renewals.stream()
-            .allMatch(
-                one ->
-                    ScriptArguments.haveSameTime(one, first) && !recalls.isRetainable(one.key()));
+            .allMatch(one ->
+                ScriptArguments.haveSameTime(one, first) && !recalls.isRetainable(one.key()));
     return areAlike
         ? redis.runForAll(
             Scripts.RENEW,

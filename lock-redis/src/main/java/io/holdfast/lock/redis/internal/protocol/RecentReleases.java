@@ -118,12 +118,11 @@ final class RecentReleases {
     int served = unserved.get();
     long now = time.nanoTime();
     Stages.invoke(() -> send(recent(now), now))
-        .whenComplete(
-            (replies, failure) -> {
-              if (unserved.addAndGet(-served) > 0) {
-                repeatAll();
-              }
-            });
+        .whenComplete((replies, failure) -> {
+          if (unserved.addAndGet(-served) > 0) {
+            repeatAll();
+          }
+        });
   }
 
   private List<Release> recent(long now) {

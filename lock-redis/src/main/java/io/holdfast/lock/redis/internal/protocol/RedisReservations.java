@@ -64,15 +64,14 @@ record RedisReservations(
       millis(receipt)
     };
     return runInTime(Scripts.RESERVE, mutexes, keysOf(mutexes, receipt), values)
-        .thenCompose(
-            answer ->
-                switch (answer.get(0).intValue()) {
-                  case SUCCESS ->
-                      grants.afterReceipt(first, keys.receipt(first), new ReserveReply.Reserved());
-                  case NOT_EXTENDED -> done(new ReserveReply.NotExtended());
-                  case UNDECIDED -> done(new ReserveReply.Undecided(answer.get(2).intValue()));
-                  default -> done(new ReserveReply.Taken());
-                });
+        .thenCompose(answer ->
+            switch (answer.get(0).intValue()) {
+              case SUCCESS ->
+                  grants.afterReceipt(first, keys.receipt(first), new ReserveReply.Reserved());
+              case NOT_EXTENDED -> done(new ReserveReply.NotExtended());
+              case UNDECIDED -> done(new ReserveReply.Undecided(answer.get(2).intValue()));
+              default -> done(new ReserveReply.Taken());
+            });
   }
 
   @Override
@@ -90,12 +89,10 @@ record RedisReservations(
     };
     long sentAt = time.nanoTime(); // Taken before the request is sent, as for any acquisition.
     return runInTime(Scripts.RESUME, mutexes, keysOf(mutexes, receipt), values)
-        .thenCompose(
-            answer ->
-                answer.get(0) == SUCCESS
-                    ? resumed(
-                        mutexes, answer.get(3), new AcquireReply.Granted(answer.get(2), sentAt))
-                    : done(List.of()));
+        .thenCompose(answer ->
+            answer.get(0) == SUCCESS
+                ? resumed(mutexes, answer.get(3), new AcquireReply.Granted(answer.get(2), sentAt))
+                : done(List.of()));
   }
 
   private CompletionStage<List<Resumed>> resumed(
@@ -108,11 +105,10 @@ record RedisReservations(
     List<AcquireReply.Granted> each = Collections.nCopies(held.size(), grant);
     return grants
         .acknowledged(held, new BatchReply(each, held.size(), /* isRetained= */ false))
-        .thenApply(
-            all ->
-                IntStream.range(0, held.size())
-                    .mapToObj(i -> new Resumed(held.get(i), all.grants().get(i)))
-                    .toList());
+        .thenApply(all ->
+            IntStream.range(0, held.size())
+                .mapToObj(i -> new Resumed(held.get(i), all.grants().get(i)))
+                .toList());
   }
 
   @Override
@@ -144,11 +140,10 @@ record RedisReservations(
     return redis
         .run(Scripts.CONVERT, keysOf(held, receipt), all)
         .thenApply(answer -> answer.stream().map(RedisBackend::releaseReply).toList())
-        .thenCompose(
-            replies ->
-                replies.stream().allMatch(ReleaseReply.RELEASED::equals)
-                    ? grants.afterReceipt(first, keys.receipt(first), replies)
-                    : done(replies));
+        .thenCompose(replies ->
+            replies.stream().allMatch(ReleaseReply.RELEASED::equals)
+                ? grants.afterReceipt(first, keys.receipt(first), replies)
+                : done(replies));
   }
 
   // ---- deadlines
@@ -165,11 +160,10 @@ record RedisReservations(
             () -> {
               long now = redis.clock(arguments.slot(first)).latestServerMicros(time.nanoTime());
               return run(script, first, scriptKeys, values, now)
-                  .thenCompose(
-                      answer ->
-                          answer.get(0) == TOO_LATE
-                              ? run(script, first, scriptKeys, values, answer.get(1))
-                              : done(answer));
+                  .thenCompose(answer ->
+                      answer.get(0) == TOO_LATE
+                          ? run(script, first, scriptKeys, values, answer.get(1))
+                          : done(answer));
             })
         .whenComplete((answer, failure) -> unanswered.onResult(first, failure))
         .thenApply(RedisReservations::requireInTime);
@@ -182,11 +176,10 @@ record RedisReservations(
     long sentAt = time.nanoTime();
     return redis
         .run(script, scriptKeys, all)
-        .thenApply(
-            answer -> {
-              backend.checkClock(first, sentAt, answer.get(1));
-              return answer;
-            });
+        .thenApply(answer -> {
+          backend.checkClock(first, sentAt, answer.get(1));
+          return answer;
+        });
   }
 
   private static List<Long> requireInTime(List<Long> answer) {

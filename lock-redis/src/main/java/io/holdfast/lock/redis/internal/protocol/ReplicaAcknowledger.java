@@ -87,10 +87,9 @@ public final class ReplicaAcknowledger implements AutoCloseable {
         .of(keys.lock(key))
         .thenCompose(
             master -> queueOf(master).confirm(new PendingGrant(key, storedAt, value)).done())
-        .exceptionally(
-            failure -> {
-              throw new CompletionException(afterGrant(Stages.unwrap(failure)));
-            });
+        .exceptionally(failure -> {
+          throw new CompletionException(afterGrant(Stages.unwrap(failure)));
+        });
   }
 
   /**
@@ -180,12 +179,11 @@ public final class ReplicaAcknowledger implements AutoCloseable {
     CompletionStage<Void> check() {
       return master
           .awaitReplicas(policy.replicas(), policy.timeout())
-          .thenAccept(
-              replicas -> {
-                if (replicas < policy.replicas()) {
-                  throw BackendException.transientFailure(tooFew(replicas), null);
-                }
-              });
+          .thenAccept(replicas -> {
+            if (replicas < policy.replicas()) {
+              throw BackendException.transientFailure(tooFew(replicas), null);
+            }
+          });
     }
 
     private void sendNext() {
@@ -214,12 +212,11 @@ public final class ReplicaAcknowledger implements AutoCloseable {
       // In a stage, so that the next batch is sent whatever this one throws.
       CompletableFuture.completedStage(batch)
           .thenCompose(this::awaitReplicas)
-          .whenComplete(
-              (result, failure) -> {
-                inFlight.set(false);
-                batch.forEach(grant -> grant.complete(result, failure));
-                sendNext();
-              });
+          .whenComplete((result, failure) -> {
+            inFlight.set(false);
+            batch.forEach(grant -> grant.complete(result, failure));
+            sendNext();
+          });
     }
 
     private CompletionStage<BatchResult> awaitReplicas(List<PendingGrant> batch) {
@@ -230,11 +227,10 @@ public final class ReplicaAcknowledger implements AutoCloseable {
       }
       // Send WAIT only after the script's reply: a script that is resent as EVAL would be written
       // after the WAIT.
-      return held.thenCompose(
-          there ->
-              master
-                  .awaitReplicas(policy.replicas(), policy.timeout())
-                  .thenApply(replicas -> result(session, there, replicas)));
+      return held.thenCompose(there ->
+          master
+              .awaitReplicas(policy.replicas(), policy.timeout())
+              .thenApply(replicas -> result(session, there, replicas)));
     }
 
     private Iterable<List<PendingGrant>> bySlot(List<PendingGrant> batch) {
@@ -258,12 +254,11 @@ public final class ReplicaAcknowledger implements AutoCloseable {
       }
       return master
           .run(Scripts.STILL_HELD, lockKeys.toArray(String[]::new), values.toArray(String[]::new))
-          .thenApply(
-              answers ->
-                  IntStream.range(0, part.size())
-                      .filter(i -> answers.get(i) == 1)
-                      .mapToObj(part::get)
-                      .collect(Collectors.toSet()));
+          .thenApply(answers ->
+              IntStream.range(0, part.size())
+                  .filter(i -> answers.get(i) == 1)
+                  .mapToObj(part::get)
+                  .collect(Collectors.toSet()));
     }
 
     private BatchResult result(long session, Set<PendingGrant> held, long replicas) {

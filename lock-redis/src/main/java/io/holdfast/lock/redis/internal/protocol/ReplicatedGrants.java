@@ -39,11 +39,10 @@ final class ReplicatedGrants implements AutoCloseable {
     ReplicaAcknowledger acknowledger = replicas;
     return acknowledger == null
         ? answer
-        : answer.thenCompose(
-            reply ->
-                reply instanceof AcquireReply.Granted grant
-                    ? acknowledger.acknowledged(key, grant)
-                    : CompletableFuture.completedStage(reply));
+        : answer.thenCompose(reply ->
+            reply instanceof AcquireReply.Granted grant
+                ? acknowledger.acknowledged(key, grant)
+                : CompletableFuture.completedStage(reply));
   }
 
   /** Returns the reply for several mutexes, after replicas have acknowledged each grant in it. */
@@ -89,15 +88,14 @@ final class ReplicatedGrants implements AutoCloseable {
     public void granted(AcquireReply.Granted grant) {
       acknowledger
           .acknowledged(key, grant)
-          .whenComplete(
-              (reply, failure) -> {
-                if (reply instanceof AcquireReply.Granted acknowledged) {
-                  listener.granted(acknowledged);
-                } else {
-                  // The request fails for the same reason, and the acquisition can report it.
-                  listener.askAgain();
-                }
-              });
+          .whenComplete((reply, failure) -> {
+            if (reply instanceof AcquireReply.Granted acknowledged) {
+              listener.granted(acknowledged);
+            } else {
+              // The request fails for the same reason, and the acquisition can report it.
+              listener.askAgain();
+            }
+          });
     }
 
     @Override

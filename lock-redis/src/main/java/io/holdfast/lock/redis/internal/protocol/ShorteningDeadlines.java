@@ -75,11 +75,10 @@ final class ShorteningDeadlines {
     long sentAt = time.nanoTime();
     return redis
         .run(Scripts.CLOCK, new String[] {keys.lock(renewal.key())})
-        .thenApply(
-            now ->
-                renewal.equals(waiting.get(id)) && isFastEnough(renewal, time.nanoTime() - sentAt)
-                    ? OptionalLong.of(now.get(0) + ALLOWED_DELAY_MICROS)
-                    : OptionalLong.empty())
+        .thenApply(now ->
+            renewal.equals(waiting.get(id)) && isFastEnough(renewal, time.nanoTime() - sentAt)
+                ? OptionalLong.of(now.get(0) + ALLOWED_DELAY_MICROS)
+                : OptionalLong.empty())
         .whenComplete((deadline, failure) -> waiting.remove(id, renewal));
   }
 

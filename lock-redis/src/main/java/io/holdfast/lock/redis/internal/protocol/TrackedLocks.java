@@ -39,15 +39,14 @@ record TrackedLocks(
     String lock = keys.lock(granted);
     // The lock counts twice, so that the sum tells which of the two keys exist.
     CompletionStage<Long> existing = redis.track(lock, lock, keys.queues(name)[0]);
-    existing.whenComplete(
-        (count, failure) -> {
-          if (failure != null || count != 2) { // The lock is missing, or others wait.
-            track(List.of(granted));
-            recalls.trackQueues(name);
-          } else {
-            recalls.untrackEnded(name);
-          }
-        });
+    existing.whenComplete((count, failure) -> {
+      if (failure != null || count != 2) { // The lock is missing, or others wait.
+        track(List.of(granted));
+        recalls.trackQueues(name);
+      } else {
+        recalls.untrackEnded(name);
+      }
+    });
   }
 
   /** Called with the replies to a renewal of locks in one slot. */
@@ -74,12 +73,11 @@ record TrackedLocks(
     Words locks = keys.lockWords(held);
     redis
         .track(locks)
-        .thenAccept(
-            existing -> {
-              if (existing < locks.size()) {
-                untrackMissing(locks.toArray());
-              }
-            });
+        .thenAccept(existing -> {
+          if (existing < locks.size()) {
+            untrackMissing(locks.toArray());
+          }
+        });
   }
 
   /**
@@ -89,13 +87,12 @@ record TrackedLocks(
   private void untrackMissing(String... locks) {
     redis
         .run(Scripts.UNTRACK, locks)
-        .whenComplete(
-            (missing, failure) -> {
-              for (int i = 0; i < locks.length; i++) {
-                if (failure != null || missing.get(i) == 1) {
-                  onChanged.accept(locks[i]);
-                }
-              }
-            });
+        .whenComplete((missing, failure) -> {
+          for (int i = 0; i < locks.length; i++) {
+            if (failure != null || missing.get(i) == 1) {
+              onChanged.accept(locks[i]);
+            }
+          }
+        });
   }
 }

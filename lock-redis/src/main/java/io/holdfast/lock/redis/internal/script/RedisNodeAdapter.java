@@ -82,11 +82,10 @@ public final class RedisNodeAdapter implements ScriptExecutor, Inbox {
                     BackendException.transientFailure(
                         "no reply within " + Durations.exact(requestTimeout), null)));
     node.run(script, keys, args)
-        .whenComplete(
-            (numbers, failure) -> {
-              limit.cancel();
-              Stages.complete(answer, numbers, failure);
-            });
+        .whenComplete((numbers, failure) -> {
+          limit.cancel();
+          Stages.complete(answer, numbers, failure);
+        });
     return answer;
   }
 
@@ -111,14 +110,13 @@ public final class RedisNodeAdapter implements ScriptExecutor, Inbox {
   @Override
   public boolean watch(KeyListener listener) {
     isWatching =
-        node.watch(
-            key -> {
-              if (key == null) {
-                listener.allChanged();
-              } else {
-                listener.changed(key);
-              }
-            });
+        node.watch(key -> {
+          if (key == null) {
+            listener.allChanged();
+          } else {
+            listener.changed(key);
+          }
+        });
     return isWatching;
   }
 

@@ -111,16 +111,15 @@ final class ClusterClient extends RedisClusterClient implements NodeTrials {
       return CompletableFuture.completedStage(null);
     }
     return super.refreshPartitionsAsync()
-        .handle(
-            (refreshed, failure) -> {
-              if (failure != null && isRefusal(Stages.unwrap(failure))) {
-                refreshPausedUntil = System.nanoTime() + PAUSE_AFTER_REFUSAL.toNanos();
-              }
-              if (!isRefreshFailing.getAndSet(failure != null) && failure != null) {
-                throw new CompletionException(Stages.unwrap(failure));
-              }
-              return null;
-            });
+        .handle((refreshed, failure) -> {
+          if (failure != null && isRefusal(Stages.unwrap(failure))) {
+            refreshPausedUntil = System.nanoTime() + PAUSE_AFTER_REFUSAL.toNanos();
+          }
+          if (!isRefreshFailing.getAndSet(failure != null) && failure != null) {
+            throw new CompletionException(Stages.unwrap(failure));
+          }
+          return null;
+        });
   }
 
   /** The failure of a refresh has suppressed those of the known nodes and of the seed nodes. */
@@ -135,11 +134,10 @@ final class ClusterClient extends RedisClusterClient implements NodeTrials {
   @Override
   protected CompletableFuture<Partitions> loadPartitionsAsync() {
     return super.loadPartitionsAsync()
-        .thenApply(
-            nodes -> {
-              nodes.forEach(node -> node.getUri().setSsl(getFirstUri().isSsl()));
-              return nodes;
-            });
+        .thenApply(nodes -> {
+          nodes.forEach(node -> node.getUri().setSsl(getFirstUri().isSsl()));
+          return nodes;
+        });
   }
 
   /**

@@ -92,10 +92,9 @@ final class ReplaceableEventLoops extends AbstractEventLoopGroup {
   @Override
   public Future<?> shutdownGracefully(long quietPeriod, long timeout, TimeUnit unit) {
     end()
-        .forEach(
-            group -> {
-              var unused = group.shutdownGracefully(quietPeriod, timeout, unit);
-            });
+        .forEach(group -> {
+          var unused = group.shutdownGracefully(quietPeriod, timeout, unit);
+        });
     return terminationFuture();
   }
 

@@ -222,14 +222,13 @@ class HostNameTest {
     Object network = new Object();
     Runnable attempt =
         () ->
-            assertThatThrownBy(
-                    () ->
-                        HostNames.inAttempt(
-                            network,
-                            table -> {
-                              var unused = in(table).lookUp();
-                              throw new IllegalStateException("refused");
-                            }))
+            assertThatThrownBy(() ->
+                    HostNames.inAttempt(
+                        network,
+                        table -> {
+                          var unused = in(table).lookUp();
+                          throw new IllegalStateException("refused");
+                        }))
                 .hasMessage("refused");
 
     assertThat(lookupsIn(60, attempt)).isEqualTo(20);

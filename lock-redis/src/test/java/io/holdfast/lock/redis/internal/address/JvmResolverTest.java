@@ -43,10 +43,9 @@ class JvmResolverTest {
 
     Promise<InetSocketAddress> found = ioThread.newPromise();
     ioThread
-        .submit(
-            () -> {
-              var unused = resolver.resolve(NAME, found);
-            })
+        .submit(() -> {
+          var unused = resolver.resolve(NAME, found);
+        })
         .get(1, MINUTES);
     answer.complete(new InetAddress[] {LOOPBACK});
 
@@ -56,10 +55,9 @@ class JvmResolverTest {
   @Test
   void unknownHost_failsTheLookup() {
     JvmResolver resolvers =
-        new JvmResolver(
-            host -> {
-              throw new UnknownHostException(host);
-            });
+        new JvmResolver(host -> {
+          throw new UnknownHostException(host);
+        });
 
     assertThatThrownBy(() -> resolvers.getResolver(ioThread).resolveAll(NAME).get(1, MINUTES))
         .hasCauseInstanceOf(UnknownHostException.class);
@@ -69,11 +67,10 @@ class JvmResolverTest {
   void ipAddress_needsNoThread() throws Exception {
     List<Thread> threads = new CopyOnWriteArrayList<>();
     JvmResolver resolvers =
-        new JvmResolver(
-            host -> {
-              threads.add(Thread.currentThread());
-              return InetAddress.getAllByName(host);
-            });
+        new JvmResolver(host -> {
+          threads.add(Thread.currentThread());
+          return InetAddress.getAllByName(host);
+        });
 
     resolvers
         .getResolver(ioThread)

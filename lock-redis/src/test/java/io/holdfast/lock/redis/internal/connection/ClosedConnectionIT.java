@@ -55,11 +55,10 @@ class ClosedConnectionIT {
   @Test
   void reset_isRecognized() throws Exception {
     BackendException failure =
-        failureAfter(
-            connection -> {
-              connection.setSoLinger(true, 0);
-              connection.close();
-            });
+        failureAfter(connection -> {
+          connection.setSoLinger(true, 0);
+          connection.close();
+        });
 
     assertThat(ConnectFailure.isClosedEarly(failure)).as("%s", failure).isTrue();
   }

@@ -37,15 +37,14 @@ class PausedServerIT extends ServerFixture implements OnReal {
     await()
         .pollInterval(Duration.ofMillis(25))
         .forever()
-        .until(
-            () -> {
-              calls.add(
-                  client
-                      .lock("call-" + calls.size(), options)
-                      .tryAcquireAsync(Duration.ZERO)
-                      .toCompletableFuture());
-              return calls.size() == 800;
-            });
+        .until(() -> {
+          calls.add(
+              client
+                  .lock("call-" + calls.size(), options)
+                  .tryAcquireAsync(Duration.ZERO)
+                  .toCompletableFuture());
+          return calls.size() == 800;
+        });
     inTime().until(() -> calls.stream().allMatch(CompletableFuture::isCompletedExceptionally));
 
     server.resume();

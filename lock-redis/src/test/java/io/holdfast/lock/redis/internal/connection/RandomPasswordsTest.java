@@ -75,11 +75,10 @@ class RandomPasswordsTest {
 
     passwords()
         .filter(password -> !password.matches(WITH_OPTION))
-        .forEach(
-            password ->
-                assertThat(addressOrRefusal(form, password))
-                    .describedAs("%s", password)
-                    .isIn(harmless));
+        .forEach(password ->
+            assertThat(addressOrRefusal(form, password))
+                .describedAs("%s", password)
+                .isIn(harmless));
   }
 
   @ParameterizedTest
@@ -88,11 +87,10 @@ class RandomPasswordsTest {
     String expected = address(form, "x");
 
     passwords()
-        .forEach(
-            password ->
-                assertThat(address(form, encode(password)))
-                    .describedAs("%s", password)
-                    .isEqualTo(expected));
+        .forEach(password ->
+            assertThat(address(form, encode(password)))
+                .describedAs("%s", password)
+                .isEqualTo(expected));
   }
 
   /** Without a colon before the password, Lettuce splits the password at its own first colon. */

@@ -107,11 +107,10 @@ class ClusterNoticesIT {
 
   private static void searchUntil(TopologyRefresher topology, Callable<Boolean> condition) {
     inTime()
-        .until(
-            () -> {
-              topology.onFailure(Reason.LOST, Failures.connectionLost("master"));
-              return condition.call();
-            });
+        .until(() -> {
+          topology.onFailure(Reason.LOST, Failures.connectionLost("master"));
+          return condition.call();
+        });
   }
 
   private static long timesAsked(InMemoryRedis node) {

@@ -87,11 +87,10 @@ class LostHostIT {
             "sentinel down-after-milliseconds far 2000",
             "sentinel failover-timeout far 5000");
     inTime()
-        .until(
-            () ->
-                RawRedis.at(sentinel.port())
-                    .command("SENTINEL", "REPLICAS", "far")
-                    .contains("master-link-status"));
+        .until(() ->
+            RawRedis.at(sentinel.port())
+                .command("SENTINEL", "REPLICAS", "far")
+                .contains("master-link-status"));
   }
 
   @AfterEach

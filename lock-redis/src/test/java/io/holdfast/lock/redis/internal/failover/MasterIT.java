@@ -221,11 +221,10 @@ class MasterIT extends ServerFixture implements OnEmbedded {
   void reconnect_reportsThatAnyKeyMayHaveChanged() {
     AtomicBoolean isReported = new AtomicBoolean();
     Session first = master.current();
-    master.watch(
-        key -> {
-          Session now = master.current();
-          isReported.compareAndSet(false, key == null && now != null && now != first);
-        });
+    master.watch(key -> {
+      Session now = master.current();
+      isReported.compareAndSet(false, key == null && now != null && now != first);
+    });
     // Without tracking, whose start would be reported too.
     client.setOptions(client.getOptions().mutate().protocolVersion(ProtocolVersion.RESP2).build());
     leadTo(at(other));

@@ -58,11 +58,10 @@ class MovedHostIT extends MovingMasterFixture {
     assertThat(copied.release()).isEqualTo(ReleaseResult.RELEASED);
     assertThat(copy.command("EXISTS", "holdfast:{copied}")).isEqualTo(":0\r\n");
     inTime()
-        .until(
-            () ->
-                log.soFar()
-                    .toString()
-                    .contains("the host name locks.test now leads to another master"));
+        .until(() ->
+            log.soFar()
+                .toString()
+                .contains("the host name locks.test now leads to another master"));
   }
 
   @Test
@@ -128,9 +127,8 @@ class MovedHostIT extends MovingMasterFixture {
     return server
         .command("CLIENT", "LIST")
         .lines()
-        .filter(
-            line ->
-                line.matches("id=.* flags=[Pt]+ .*|id=.* flags=N .*cmd=(eval|ping|info|hello).*"))
+        .filter(line ->
+            line.matches("id=.* flags=[Pt]+ .*|id=.* flags=N .*cmd=(eval|ping|info|hello).*"))
         .map(line -> line.substring(0, line.indexOf(' ')))
         .toList();
   }

@@ -77,24 +77,22 @@ class QuietClientTest {
     }
 
     <T> CompletionStage<T> connect(int requests, Supplier<T> reply) {
-      return name.connect(
-          address -> {
-            connections++;
-            commands += isUp ? requests : 0;
-            CompletableFuture<T> result = new CompletableFuture<>();
-            boolean isDropped = dropsPackets && !isUp;
-            time.schedule(
-                isDropped ? RedisLocks.DEFAULT_CONNECT_TIMEOUT : ROUND_TRIP,
-                () -> {
-                  if (isUp && !isDropped) {
-                    result.complete(reply.get());
-                  } else {
-                    result.completeExceptionally(
-                        BackendException.transientFailure("refused", null));
-                  }
-                });
-            return result;
-          });
+      return name.connect(address -> {
+        connections++;
+        commands += isUp ? requests : 0;
+        CompletableFuture<T> result = new CompletableFuture<>();
+        boolean isDropped = dropsPackets && !isUp;
+        time.schedule(
+            isDropped ? RedisLocks.DEFAULT_CONNECT_TIMEOUT : ROUND_TRIP,
+            () -> {
+              if (isUp && !isDropped) {
+                result.complete(reply.get());
+              } else {
+                result.completeExceptionally(BackendException.transientFailure("refused", null));
+              }
+            });
+        return result;
+      });
     }
   }
 

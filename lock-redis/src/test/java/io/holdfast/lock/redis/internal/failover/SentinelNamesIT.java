@@ -103,11 +103,10 @@ class SentinelNamesIT extends MovingMasterFixture {
 
   private void reconnectUntil(Callable<Boolean> condition, LockClient client) {
     inTime()
-        .until(
-            () -> {
-              at(servers.master(), "CLIENT KILL TYPE normal");
-              return canAcquire(client) && condition.call();
-            });
+        .until(() -> {
+          at(servers.master(), "CLIENT KILL TYPE normal");
+          return canAcquire(client) && condition.call();
+        });
   }
 
   @Test

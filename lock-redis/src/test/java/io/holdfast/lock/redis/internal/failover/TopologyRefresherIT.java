@@ -45,10 +45,9 @@ class TopologyRefresherIT {
       TopologyRefresher topology = new TopologyRefresher(client, connection);
       int slot = SlotHash.getSlot("job");
       CompletableFuture<Integer> portAtTheReport = new CompletableFuture<>();
-      topology.onChanged(
-          () ->
-              portAtTheReport.complete(
-                  connection.getPartitions().getMasterBySlot(slot).getUri().getPort()));
+      topology.onChanged(() ->
+          portAtTheReport.complete(
+              connection.getPartitions().getMasterBySlot(slot).getUri().getPort()));
       InMemoryRedis other =
           nodes.masters().get((nodes.masters().indexOf(nodes.masterOf("job")) + 1) % 3);
       nodes.moveSlotOf("job", other);
@@ -113,13 +112,12 @@ class TopologyRefresherIT {
   private static void awaitOutage(LogWarnings log, InMemoryRedis master, String end) {
     await()
         .atMost(Duration.ofSeconds(30))
-        .untilAsserted(
-            () ->
-                assertThat(log.soFar())
-                    .filteredOn(line -> line.contains(master.uri() + " "))
-                    .satisfiesExactly(
-                        line -> assertThat(line).contains("did not reply"),
-                        line -> assertThat(line).contains(end)));
+        .untilAsserted(() ->
+            assertThat(log.soFar())
+                .filteredOn(line -> line.contains(master.uri() + " "))
+                .satisfiesExactly(
+                    line -> assertThat(line).contains("did not reply"),
+                    line -> assertThat(line).contains(end)));
   }
 
   @Test

@@ -42,14 +42,13 @@ class RealClusterClocksIT {
 
         clock.set(Duration.ofMillis(2_700));
         inTime()
-            .untilAsserted(
-                () -> {
-                  lockOnEachMaster(client);
-                  assertThat(warnings.soFar())
-                      .singleElement()
-                      .asString()
-                      .contains("The clock of " + cluster.nodes().get(0).uri() + " jumped by ");
-                });
+            .untilAsserted(() -> {
+              lockOnEachMaster(client);
+              assertThat(warnings.soFar())
+                  .singleElement()
+                  .asString()
+                  .contains("The clock of " + cluster.nodes().get(0).uri() + " jumped by ");
+            });
       }
     }
   }

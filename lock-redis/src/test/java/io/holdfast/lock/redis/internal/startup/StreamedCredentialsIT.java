@@ -92,10 +92,9 @@ class StreamedCredentialsIT extends ServerFixture implements OnEmbedded {
 
     await()
         .atMost(Duration.ofSeconds(20))
-        .untilAsserted(
-            () ->
-                assertThat(command("CLIENT", "LIST"))
-                    .contains("user=next")
-                    .doesNotContain("user=first"));
+        .untilAsserted(() ->
+            assertThat(command("CLIENT", "LIST"))
+                .contains("user=next")
+                .doesNotContain("user=first"));
   }
 }

@@ -98,12 +98,11 @@ class TlsIT {
                   reads.incrementAndGet() <= 2 ? Path.of("missing.pem") : certificate.file());
 
       assertThatNoException()
-          .isThrownBy(
-              () ->
-                  trusting(certificate, tlsPort)
-                      .tls(SslOptions.builder().trustManager(late).build())
-                      .connect()
-                      .close());
+          .isThrownBy(() ->
+              trusting(certificate, tlsPort)
+                  .tls(SslOptions.builder().trustManager(late).build())
+                  .connect()
+                  .close());
     }
 
     @Test
@@ -111,12 +110,11 @@ class TlsIT {
       TlsCertificate certificate = serverFor("127.0.0.1");
 
       assertThatNoException()
-          .isThrownBy(
-              () ->
-                  trusting(certificate, "redis://127.0.0.1:" + server.port())
-                      .tls(SslOptions.builder().truststore(certificate.file().toFile()).build())
-                      .connect()
-                      .close());
+          .isThrownBy(() ->
+              trusting(certificate, "redis://127.0.0.1:" + server.port())
+                  .tls(SslOptions.builder().truststore(certificate.file().toFile()).build())
+                  .connect()
+                  .close());
     }
 
     @Test
@@ -161,9 +159,8 @@ class TlsIT {
       TlsCertificate certificate = serverFor("127.0.0.1");
       int plainPort = server.port();
 
-      assertThatThrownBy(
-              () ->
-                  trusting(certificate, plainPort).connectTimeout(Duration.ofSeconds(3)).connect())
+      assertThatThrownBy(() ->
+              trusting(certificate, plainPort).connectTimeout(Duration.ofSeconds(3)).connect())
           .isInstanceOf(BackendException.class)
           .hasMessageStartingWith("Cannot connect the lock client: ")
           .hasMessageContaining("rediss://127.0.0.1:" + plainPort)

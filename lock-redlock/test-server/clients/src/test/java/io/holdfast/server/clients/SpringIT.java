@@ -79,161 +79,149 @@ class SpringIT {
 
   @Test
   void repository() throws Exception {
-    servers.assertSameResultsAndData(
-        (spring, results) -> {
-          People people = spring.bean(People.class);
-          people.save(new Person("1", "Ann", "Palermo", PALERMO, List.of("Bob"), null));
-          people.save(new Person("2", "Bob", "Catania", CATANIA, List.of(), null));
-          people.save(new Person("3", "Cid", "Catania", CATANIA, List.of("Ann", "Bob"), null));
-          results.add("one", people.findById("1"));
-          results.add("city", sorted(people.findByCity("Catania")));
-          results.add("both", people.findByCityAndName("Catania", "Bob"));
-          results.add("near", people.findByHomeNear(PALERMO, new Distance(50, Metrics.KILOMETERS)));
-          people.save(new Person("2", "Bob", "Palermo", PALERMO, List.of(), null));
-          results.add("moved", sorted(people.findByCity("Palermo")));
-          people.deleteById("1");
-          results.add("all", sorted(people.findAll()));
-          results.add("count", people.count());
-        });
+    servers.assertSameResultsAndData((spring, results) -> {
+      People people = spring.bean(People.class);
+      people.save(new Person("1", "Ann", "Palermo", PALERMO, List.of("Bob"), null));
+      people.save(new Person("2", "Bob", "Catania", CATANIA, List.of(), null));
+      people.save(new Person("3", "Cid", "Catania", CATANIA, List.of("Ann", "Bob"), null));
+      results.add("one", people.findById("1"));
+      results.add("city", sorted(people.findByCity("Catania")));
+      results.add("both", people.findByCityAndName("Catania", "Bob"));
+      results.add("near", people.findByHomeNear(PALERMO, new Distance(50, Metrics.KILOMETERS)));
+      people.save(new Person("2", "Bob", "Palermo", PALERMO, List.of(), null));
+      results.add("moved", sorted(people.findByCity("Palermo")));
+      people.deleteById("1");
+      results.add("all", sorted(people.findAll()));
+      results.add("count", people.count());
+    });
   }
 
   @Test
   void repository_entityExpires_updatesIndexes() throws Exception {
-    servers.assertSameResultsAndData(
-        (spring, results) -> {
-          People people = spring.bean(People.class);
-          people.save(new Person("1", "Ann", "Palermo", PALERMO, List.of(), 60L));
-          results.add("before", people.findByCity("Palermo").size());
-          // Spring updates its indexes when it is notified that the hash has expired.
-          StringRedisTemplate keys = spring.bean(StringRedisTemplate.class);
-          results.add("expires", keys.getExpire("people:1") > 0);
-          keys.expire("people:1", Duration.ofMillis(1));
-          await().until(() -> !keys.hasKey("people:city:Palermo") && !keys.hasKey("people:1:idx"));
-          results.add("after", people.count());
-        });
+    servers.assertSameResultsAndData((spring, results) -> {
+      People people = spring.bean(People.class);
+      people.save(new Person("1", "Ann", "Palermo", PALERMO, List.of(), 60L));
+      results.add("before", people.findByCity("Palermo").size());
+      // Spring updates its indexes when it is notified that the hash has expired.
+      StringRedisTemplate keys = spring.bean(StringRedisTemplate.class);
+      results.add("expires", keys.getExpire("people:1") > 0);
+      keys.expire("people:1", Duration.ofMillis(1));
+      await().until(() -> !keys.hasKey("people:city:Palermo") && !keys.hasKey("people:1:idx"));
+      results.add("after", people.count());
+    });
   }
 
   @Test
   void templates() throws Exception {
-    servers.assertSameResultsAndData(
-        (spring, results) -> {
-          StringRedisTemplate redis = spring.bean(StringRedisTemplate.class);
-          results.add(
-              "if absent", redis.opsForValue().setIfAbsent("k", "v", Duration.ofMinutes(1)));
-          results.add("lasts", redis.getExpire("k") > 50);
-          results.add("added", redis.opsForZSet().add("z", "a", 1.5));
-          results.add("scores", redis.opsForZSet().rangeWithScores("z", 0, -1));
-          results.add(
-              "transaction",
-              redis.execute(
-                  new SessionCallback<List<Object>>() {
-                    @Override
-                    @SuppressWarnings("unchecked") // The template passes itself.
-                    public <K, V> List<Object> execute(RedisOperations<K, V> operations) {
-                      RedisOperations<String, String> own =
-                          (RedisOperations<String, String>) operations;
-                      own.multi();
-                      own.opsForValue().set("n", "1");
-                      own.opsForValue().increment("n", 2);
-                      return own.exec();
-                    }
+    servers.assertSameResultsAndData((spring, results) -> {
+      StringRedisTemplate redis = spring.bean(StringRedisTemplate.class);
+      results.add("if absent", redis.opsForValue().setIfAbsent("k", "v", Duration.ofMinutes(1)));
+      results.add("lasts", redis.getExpire("k") > 50);
+      results.add("added", redis.opsForZSet().add("z", "a", 1.5));
+      results.add("scores", redis.opsForZSet().rangeWithScores("z", 0, -1));
+      results.add(
+          "transaction",
+          redis.execute(
+              new SessionCallback<List<Object>>() {
+                @Override
+                @SuppressWarnings("unchecked") // The template passes itself.
+                public <K, V> List<Object> execute(RedisOperations<K, V> operations) {
+                  RedisOperations<String, String> own =
+                      (RedisOperations<String, String>) operations;
+                  own.multi();
+                  own.opsForValue().set("n", "1");
+                  own.opsForValue().increment("n", 2);
+                  return own.exec();
+                }
+              }));
+      results.add(
+          "pipeline",
+          redis.executePipelined(
+              (RedisCallback<Object>)
+                  connection -> {
+                    connection.stringCommands().get("n".getBytes(StandardCharsets.UTF_8));
+                    connection.keyCommands().exists("none".getBytes(StandardCharsets.UTF_8));
+                    return null;
                   }));
-          results.add(
-              "pipeline",
-              redis.executePipelined(
-                  (RedisCallback<Object>)
-                      connection -> {
-                        connection.stringCommands().get("n".getBytes(StandardCharsets.UTF_8));
-                        connection.keyCommands().exists("none".getBytes(StandardCharsets.UTF_8));
-                        return null;
-                      }));
-          results.add(
-              "script",
-              redis.execute(
-                  RedisScript.of("return redis.call('INCRBY', KEYS[1], ARGV[1])", Long.class),
-                  List.of("n"),
-                  "4"));
-          TreeSet<String> scanned = new TreeSet<>();
-          try (var cursor = redis.scan(ScanOptions.scanOptions().match("*").count(1).build())) {
-            cursor.forEachRemaining(scanned::add);
-          }
-          results.add("keys", scanned);
-        });
+      results.add(
+          "script",
+          redis.execute(
+              RedisScript.of("return redis.call('INCRBY', KEYS[1], ARGV[1])", Long.class),
+              List.of("n"),
+              "4"));
+      TreeSet<String> scanned = new TreeSet<>();
+      try (var cursor = redis.scan(ScanOptions.scanOptions().match("*").count(1).build())) {
+        cursor.forEachRemaining(scanned::add);
+      }
+      results.add("keys", scanned);
+    });
   }
 
   @Test
   @SuppressWarnings("unchecked") // A generic varargs parameter of Spring.
   void streamsAndMessages() throws Exception {
-    servers.assertSameResultsAndData(
-        (spring, results) -> {
-          StringRedisTemplate redis = spring.bean(StringRedisTemplate.class);
+    servers.assertSameResultsAndData((spring, results) -> {
+      StringRedisTemplate redis = spring.bean(StringRedisTemplate.class);
+      redis.opsForStream().add(MapRecord.create("s", Map.of("f", "v")).withId(RecordId.of("1-1")));
+      results.add("group", redis.opsForStream().createGroup("s", ReadOffset.from("0"), "g"));
+      results.add(
+          "read",
           redis
               .opsForStream()
-              .add(MapRecord.create("s", Map.of("f", "v")).withId(RecordId.of("1-1")));
-          results.add("group", redis.opsForStream().createGroup("s", ReadOffset.from("0"), "g"));
-          results.add(
-              "read",
-              redis
-                  .opsForStream()
-                  .read(
-                      Consumer.from("g", "me"),
-                      StreamOffset.create("s", ReadOffset.lastConsumed())));
-          results.add(
-              "pending", redis.opsForStream().pending("s", "g", Range.unbounded(), 10).size());
-          results.add("acknowledged", redis.opsForStream().acknowledge("s", "g", "1-1"));
-          redis.opsForStream().destroyGroup("s", "g");
+              .read(Consumer.from("g", "me"), StreamOffset.create("s", ReadOffset.lastConsumed())));
+      results.add("pending", redis.opsForStream().pending("s", "g", Range.unbounded(), 10).size());
+      results.add("acknowledged", redis.opsForStream().acknowledge("s", "g", "1-1"));
+      redis.opsForStream().destroyGroup("s", "g");
 
-          RedisMessageListenerContainer container = new RedisMessageListenerContainer();
-          container.setConnectionFactory(spring.bean(RedisConnectionFactory.class));
-          container.afterPropertiesSet();
-          container.start();
-          BlockingQueue<String> messages = new LinkedBlockingQueue<>();
-          container.addMessageListener(
-              (message, pattern) -> messages.add(message.toString()), new ChannelTopic("news"));
-          results.add("told", redis.convertAndSend("news", "hello"));
-          results.add("heard", messages.poll(1, TimeUnit.MINUTES));
-          container.destroy();
-        });
+      RedisMessageListenerContainer container = new RedisMessageListenerContainer();
+      container.setConnectionFactory(spring.bean(RedisConnectionFactory.class));
+      container.afterPropertiesSet();
+      container.start();
+      BlockingQueue<String> messages = new LinkedBlockingQueue<>();
+      container.addMessageListener(
+          (message, pattern) -> messages.add(message.toString()), new ChannelTopic("news"));
+      results.add("told", redis.convertAndSend("news", "hello"));
+      results.add("heard", messages.poll(1, TimeUnit.MINUTES));
+      container.destroy();
+    });
   }
 
   @Test
   void cache() throws Exception {
-    servers.assertSameResultsAndData(
-        (spring, results) -> {
-          RedisCacheManager caches =
-              RedisCacheManager.builder(
-                      RedisCacheWriter.create(
-                          spring.bean(RedisConnectionFactory.class),
-                          RedisCacheWriterConfigurer::immediateWrites))
-                  .cacheDefaults(
-                      RedisCacheConfiguration.defaultCacheConfig().entryTtl(Duration.ofMinutes(1)))
-                  .enableStatistics()
-                  .build();
-          Cache cache = caches.getCache("prices");
-          results.add("computed", cache.get("tea", () -> 3));
-          results.add("kept", cache.get("tea", () -> 4));
-          cache.put("milk", 1);
-          results.add("if absent", cache.putIfAbsent("milk", 2).get());
-          cache.evict("tea");
-          results.add("evicted", cache.get("tea") == null);
-          results.add("invalidated", cache.invalidate());
-          results.add("left", cache.get("milk") == null);
-          cache.put("bread", List.of("rye", "wheat"));
-          results.add("list", cache.get("bread").get());
-        });
+    servers.assertSameResultsAndData((spring, results) -> {
+      RedisCacheManager caches =
+          RedisCacheManager.builder(
+                  RedisCacheWriter.create(
+                      spring.bean(RedisConnectionFactory.class),
+                      RedisCacheWriterConfigurer::immediateWrites))
+              .cacheDefaults(
+                  RedisCacheConfiguration.defaultCacheConfig().entryTtl(Duration.ofMinutes(1)))
+              .enableStatistics()
+              .build();
+      Cache cache = caches.getCache("prices");
+      results.add("computed", cache.get("tea", () -> 3));
+      results.add("kept", cache.get("tea", () -> 4));
+      cache.put("milk", 1);
+      results.add("if absent", cache.putIfAbsent("milk", 2).get());
+      cache.evict("tea");
+      results.add("evicted", cache.get("tea") == null);
+      results.add("invalidated", cache.invalidate());
+      results.add("left", cache.get("milk") == null);
+      cache.put("bread", List.of("rye", "wheat"));
+      results.add("list", cache.get("bread").get());
+    });
   }
 
   @Test
   void sessions() throws Exception {
-    servers.assertSameResults(
-        (spring, results) -> {
-          RedisTemplate<String, Object> template = new RedisTemplate<>();
-          template.setKeySerializer(RedisSerializer.string());
-          template.setHashKeySerializer(RedisSerializer.string());
-          template.setConnectionFactory(spring.bean(RedisConnectionFactory.class));
-          template.afterPropertiesSet();
-          useSessionRepository(new RedisIndexedSessionRepository(template), results);
-        });
+    servers.assertSameResults((spring, results) -> {
+      RedisTemplate<String, Object> template = new RedisTemplate<>();
+      template.setKeySerializer(RedisSerializer.string());
+      template.setHashKeySerializer(RedisSerializer.string());
+      template.setConnectionFactory(spring.bean(RedisConnectionFactory.class));
+      template.afterPropertiesSet();
+      useSessionRepository(new RedisIndexedSessionRepository(template), results);
+    });
   }
 
   private static <

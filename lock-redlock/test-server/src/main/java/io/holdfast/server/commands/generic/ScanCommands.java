@@ -79,12 +79,11 @@ final class ScanCommands {
   private static void keys(Call call) {
     List<Bytes> found = new ArrayList<>();
     call.database()
-        .forEach(
-            entry -> {
-              if (Glob.matches(call.arg(1), entry.key())) {
-                found.add(entry.key());
-              }
-            });
+        .forEach(entry -> {
+          if (Glob.matches(call.arg(1), entry.key())) {
+            found.add(entry.key());
+          }
+        });
     replyWith(call, found);
   }
 

@@ -80,11 +80,10 @@ final class FieldValueCommands {
     call.reply().array(fields.size());
     List<Bytes> removed =
         fields.stream()
-            .filter(
-                field -> {
-                  reply(call, hash, field);
-                  return hash != null && hash.remove(field);
-                })
+            .filter(field -> {
+              reply(call, hash, field);
+              return hash != null && hash.remove(field);
+            })
             .toList();
     if (hash != null && !removed.isEmpty()) {
       FieldExpireCommands.removed(call, hash, removed);

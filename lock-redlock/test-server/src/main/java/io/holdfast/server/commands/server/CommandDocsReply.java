@@ -127,11 +127,10 @@ final class CommandDocsReply {
 
   private void write(Map<String, Runnable> fields) {
     reply.map(fields.size());
-    fields.forEach(
-        (name, value) -> {
-          reply.bulk(name);
-          value.run();
-        });
+    fields.forEach((name, value) -> {
+      reply.bulk(name);
+      value.run();
+    });
   }
 
   private void flags(List<String> flags) {

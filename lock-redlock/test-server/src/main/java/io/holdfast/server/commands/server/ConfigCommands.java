@@ -150,11 +150,10 @@ final class ConfigCommands {
       }
     }
     call.reply().map(found.size());
-    found.forEach(
-        (name, value) -> {
-          call.reply().bulk(Bytes.fromLatin1(name));
-          call.reply().bulk(Bytes.fromLatin1(value));
-        });
+    found.forEach((name, value) -> {
+      call.reply().bulk(Bytes.fromLatin1(name));
+      call.reply().bulk(Bytes.fromLatin1(value));
+    });
   }
 
   private static void addIf(

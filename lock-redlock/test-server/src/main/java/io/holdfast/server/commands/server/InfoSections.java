@@ -245,13 +245,12 @@ final class InfoSections implements Info.Section {
     engine
         .stats()
         .commands()
-        .forEach(
-            (name, of) -> {
-              if (of.durations().total() > 0) {
-                line.accept(
-                    "latency_percentiles_usec_" + name, percentiles(of.durations(), percentiles));
-              }
-            });
+        .forEach((name, of) -> {
+          if (of.durations().total() > 0) {
+            line.accept(
+                "latency_percentiles_usec_" + name, percentiles(of.durations(), percentiles));
+          }
+        });
   }
 
   private static String percentiles(LatencyHistogram durations, String[] percentiles) {

@@ -213,11 +213,10 @@ final class LatencyCommands {
     call.reply().integer(durations.total());
     call.reply().bulk("histogram_usec");
     call.reply().map(cumulative.size());
-    cumulative.forEach(
-        (micros, count) -> {
-          call.reply().integer(micros);
-          call.reply().integer(count);
-        });
+    cumulative.forEach((micros, count) -> {
+      call.reply().integer(micros);
+      call.reply().integer(count);
+    });
   }
 
   private void history(Call call) {
@@ -237,14 +236,13 @@ final class LatencyCommands {
   private void latest(Call call) {
     Map<String, LatencyMonitor.Event> events = monitor.events();
     call.reply().array(events.size());
-    events.forEach(
-        (name, event) -> {
-          call.reply().array(4);
-          call.reply().bulk(name);
-          call.reply().integer(event.samples().getLast().atSeconds());
-          call.reply().integer(event.samples().getLast().millis());
-          call.reply().integer(event.worstMillis());
-        });
+    events.forEach((name, event) -> {
+      call.reply().array(4);
+      call.reply().bulk(name);
+      call.reply().integer(event.samples().getLast().atSeconds());
+      call.reply().integer(event.samples().getLast().millis());
+      call.reply().integer(event.worstMillis());
+    });
   }
 
   private void reset(Call call) {

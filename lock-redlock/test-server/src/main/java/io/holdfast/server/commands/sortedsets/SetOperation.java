@@ -169,31 +169,29 @@ final class SetOperation {
   private void intersect(SortedSetValue result, long most) {
     List<WeightedInput> ordered = smallestFirst();
     WeightedInput smallest = ordered.get(0);
-    smallest.forEach(
-        (member, score) -> {
-          double sum = smallest.weigh(score);
-          for (int i = 1; i < ordered.size(); i++) {
-            @Nullable Double other = ordered.get(i).score(member);
-            if (other == null) {
-              return;
-            }
-            sum = aggregate.of(sum, other * ordered.get(i).weight());
-          }
-          if (result.size() < most) {
-            result.put(member, sum);
-          }
-        });
+    smallest.forEach((member, score) -> {
+      double sum = smallest.weigh(score);
+      for (int i = 1; i < ordered.size(); i++) {
+        @Nullable Double other = ordered.get(i).score(member);
+        if (other == null) {
+          return;
+        }
+        sum = aggregate.of(sum, other * ordered.get(i).weight());
+      }
+      if (result.size() < most) {
+        result.put(member, sum);
+      }
+    });
   }
 
   private void subtract(SortedSetValue result) {
     List<WeightedInput> others = sources.subList(1, sources.size());
     sources
         .get(0)
-        .forEach(
-            (member, score) -> {
-              if (others.stream().allMatch(other -> other.score(member) == null)) {
-                result.put(member, score);
-              }
-            });
+        .forEach((member, score) -> {
+          if (others.stream().allMatch(other -> other.score(member) == null)) {
+            result.put(member, score);
+          }
+        });
   }
 }

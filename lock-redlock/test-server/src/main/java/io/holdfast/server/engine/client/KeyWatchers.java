@@ -75,12 +75,11 @@ public final class KeyWatchers implements KeyspaceListener {
   /** A key that is missing in both databases does not change. */
   @Override
   public void replacing(Database database, @Nullable Database other) {
-    watchers.forEach(
-        (place, sessions) -> {
-          if (place.database() == database.index()) {
-            boolean comes = other != null && other.isAlive(other.peek(place.key()));
-            sessions.forEach(session -> session.watched().replaced(place, comes));
-          }
-        });
+    watchers.forEach((place, sessions) -> {
+      if (place.database() == database.index()) {
+        boolean comes = other != null && other.isAlive(other.peek(place.key()));
+        sessions.forEach(session -> session.watched().replaced(place, comes));
+      }
+    });
   }
 }

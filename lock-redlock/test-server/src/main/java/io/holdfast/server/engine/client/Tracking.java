@@ -245,12 +245,11 @@ public final class Tracking implements KeyspaceListener {
 
   private void broadcast() {
     broadcastScheduled = false;
-    changedByPrefix.forEach(
-        (prefix, changes) -> {
-          for (Session session : List.copyOf(byPrefix.getOrDefault(prefix, Set.of()))) {
-            broadcast(session, changes);
-          }
-        });
+    changedByPrefix.forEach((prefix, changes) -> {
+      for (Session session : List.copyOf(byPrefix.getOrDefault(prefix, Set.of()))) {
+        broadcast(session, changes);
+      }
+    });
     changedByPrefix.clear();
   }
 
@@ -260,12 +259,11 @@ public final class Tracking implements KeyspaceListener {
       return;
     }
     List<Bytes> keys = new ArrayList<>();
-    changes.forEach(
-        (key, by) -> {
-          if (!options.noLoop() || by != session) {
-            keys.add(key);
-          }
-        });
+    changes.forEach((key, by) -> {
+      if (!options.noLoop() || by != session) {
+        keys.add(key);
+      }
+    });
     if (!keys.isEmpty()) {
       tell(session, options, keys);
     }

@@ -112,13 +112,12 @@ public final class CommandSpec {
   /** Returns the specification without what newer versions have added. */
   private CommandSpec without(ServerVersion version) {
     Map<Bytes, CommandSpec> present = new LinkedHashMap<>();
-    subcommands.forEach(
-        (word, subcommand) -> {
-          CommandSpec then = subcommand.at(version);
-          if (then != null) {
-            present.put(word, then);
-          }
-        });
+    subcommands.forEach((word, subcommand) -> {
+      CommandSpec then = subcommand.at(version);
+      if (then != null) {
+        present.put(word, then);
+      }
+    });
     Set<String> missing =
         laterOptions.entrySet().stream()
             .filter(option -> !version.isAtLeast(option.getValue()))

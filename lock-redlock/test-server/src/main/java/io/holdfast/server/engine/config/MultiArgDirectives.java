@@ -202,14 +202,13 @@ final class MultiArgDirectives {
 
     private static String print(Map<String, BufferLimit> limits, boolean inUnits) {
       List<String> words = new ArrayList<>();
-      limits.forEach(
-          (name, limit) -> {
-            words.add(name);
-            for (long bytes : new long[] {limit.hardBytes(), limit.softBytes()}) {
-              words.add(inUnits ? DirectiveTypes.inUnits(bytes) : Long.toString(bytes));
-            }
-            words.add(Long.toString(limit.softSeconds()));
-          });
+      limits.forEach((name, limit) -> {
+        words.add(name);
+        for (long bytes : new long[] {limit.hardBytes(), limit.softBytes()}) {
+          words.add(inUnits ? DirectiveTypes.inUnits(bytes) : Long.toString(bytes));
+        }
+        words.add(Long.toString(limit.softSeconds()));
+      });
       return String.join(" ", words);
     }
   }

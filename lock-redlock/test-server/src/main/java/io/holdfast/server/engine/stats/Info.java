@@ -77,19 +77,16 @@ public final class Info {
     boolean all = wanted.contains("all") || wanted.contains("everything");
     boolean usual = wanted.isEmpty() || wanted.contains("default");
     StringBuilder text = new StringBuilder();
-    sections.forEach(
-        (title, parts) -> {
-          String name = title.toLowerCase(Locale.ROOT);
-          if (all || wanted.contains(name) || (usual && !onlyWhenAskedFor.contains(name))) {
-            text.append(text.isEmpty() ? "" : "\r\n").append("# ").append(title).append("\r\n");
-            parts.forEach(
-                part ->
-                    part.write(
-                        title,
-                        (field, value) ->
-                            text.append(field).append(':').append(value).append("\r\n")));
-          }
-        });
+    sections.forEach((title, parts) -> {
+      String name = title.toLowerCase(Locale.ROOT);
+      if (all || wanted.contains(name) || (usual && !onlyWhenAskedFor.contains(name))) {
+        text.append(text.isEmpty() ? "" : "\r\n").append("# ").append(title).append("\r\n");
+        parts.forEach(part ->
+            part.write(
+                title,
+                (field, value) -> text.append(field).append(':').append(value).append("\r\n")));
+      }
+    });
     return text.toString();
   }
 }

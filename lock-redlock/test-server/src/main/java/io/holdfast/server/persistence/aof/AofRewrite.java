@@ -88,12 +88,11 @@ final class AofRewrite {
     work.begins(BackgroundJob.Kind.REWRITE);
     long mine = ++attempt;
     log.flush(true);
-    log.whenDurable(
-        failure -> {
-          if (mine == attempt) {
-            begin(failure);
-          }
-        });
+    log.whenDurable(failure -> {
+      if (mine == attempt) {
+        begin(failure);
+      }
+    });
   }
 
   /** Schedules a rewrite. */

@@ -97,13 +97,12 @@ final class AofWriter {
       host.after(Duration.ofMillis(1), () -> whenDurable(done));
     } else {
       syncing = true;
-      now.syncBehind(
-          failure -> {
-            if (now == file) {
-              syncing = false;
-            }
-            done.accept(failure);
-          });
+      now.syncBehind(failure -> {
+        if (now == file) {
+          syncing = false;
+        }
+        done.accept(failure);
+      });
     }
   }
 
@@ -236,19 +235,18 @@ final class AofWriter {
     long upTo = writtenUpTo;
     syncing = true;
     lastSyncMillis = nowMillis();
-    target.syncBehind(
-        failure -> {
-          if (target != file) {
-            return; // It was synced before the switch to another file.
-          }
-          syncing = false;
-          if (failure == null) {
-            synced(size, upTo);
-          } else {
-            syncFailure = String.valueOf(failure.getMessage());
-            LOG.log(System.Logger.Level.WARNING, "Fail to fsync the AOF file", failure);
-          }
-        });
+    target.syncBehind(failure -> {
+      if (target != file) {
+        return; // It was synced before the switch to another file.
+      }
+      syncing = false;
+      if (failure == null) {
+        synced(size, upTo);
+      } else {
+        syncFailure = String.valueOf(failure.getMessage());
+        LOG.log(System.Logger.Level.WARNING, "Fail to fsync the AOF file", failure);
+      }
+    });
   }
 
   private void synced(long size, long upTo) {

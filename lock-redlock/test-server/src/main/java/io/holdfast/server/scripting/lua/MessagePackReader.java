@@ -93,26 +93,24 @@ final class MessagePackReader {
   }
 
   private Object array(long length) {
-    return nested(
-        table -> {
-          for (long i = 1; i <= length; i++) {
-            table.set((int) i, read());
-          }
-        });
+    return nested(table -> {
+      for (long i = 1; i <= length; i++) {
+        table.set((int) i, read());
+      }
+    });
   }
 
   private Object map(long entries) {
-    return nested(
-        table -> {
-          for (long i = 0; i < entries; i++) {
-            Object key = read();
-            Object value = read();
-            if (!LuaTable.isKey(key)) {
-              throw new LuaError(key == null ? "table index is nil" : "table index is NaN");
-            }
-            table.set(key, value);
-          }
-        });
+    return nested(table -> {
+      for (long i = 0; i < entries; i++) {
+        Object key = read();
+        Object value = read();
+        if (!LuaTable.isKey(key)) {
+          throw new LuaError(key == null ? "table index is nil" : "table index is NaN");
+        }
+        table.set(key, value);
+      }
+    });
   }
 
   private Object nested(Consumer<LuaTable> fill) {

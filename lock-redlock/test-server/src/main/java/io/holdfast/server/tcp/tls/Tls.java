@@ -173,11 +173,10 @@ public final class Tls {
           PROTOCOLS.stream()
               .filter(word::equalsIgnoreCase)
               .findFirst()
-              .orElseThrow(
-                  () ->
-                      new IllegalArgumentException(
-                          "Invalid tls-protocols specified. Use a combination of 'TLSv1',"
-                              + " 'TLSv1.1', 'TLSv1.2' and 'TLSv1.3'.")));
+              .orElseThrow(() ->
+                  new IllegalArgumentException(
+                      "Invalid tls-protocols specified. Use a combination of 'TLSv1',"
+                          + " 'TLSv1.1', 'TLSv1.2' and 'TLSv1.3'.")));
     }
     return chosen;
   }

@@ -25,38 +25,35 @@ class LoadingTest {
   /** Runs an action when a quarter of a file has been loaded, after ten seconds. */
   private void whileLoading(Runnable assertions) throws IOException {
     Loading loading = server.engine().loading();
-    loading.run(
-        () -> {
-          loading.addTotalBytes(1_000);
-          loading.addLoadedBytes(250);
-          host.advance(Duration.ofSeconds(10));
-          assertions.run();
-          return true;
-        });
+    loading.run(() -> {
+      loading.addTotalBytes(1_000);
+      loading.addLoadedBytes(250);
+      host.advance(Duration.ofSeconds(10));
+      assertions.run();
+      return true;
+    });
   }
 
   @Test
   void command_duringLoading_isRejected() throws IOException {
-    whileLoading(
-        () -> {
-          assertThat(client.line("GET a"))
-              .isEqualTo("-LOADING Redis is loading the dataset in memory\r\n");
-          assertThat(client.line("PING")).startsWith("-LOADING");
-        });
+    whileLoading(() -> {
+      assertThat(client.line("GET a"))
+          .isEqualTo("-LOADING Redis is loading the dataset in memory\r\n");
+      assertThat(client.line("PING")).startsWith("-LOADING");
+    });
 
     assertThat(client.line("GET a")).isEqualTo("$-1\r\n");
   }
 
   @Test
   void info_duringLoading_reportsProgress() throws IOException {
-    whileLoading(
-        () -> {
-          assertThat(server.info("loading")).isEqualTo("1");
-          assertThat(server.info("loading_total_bytes")).isEqualTo("1000");
-          assertThat(server.info("loading_loaded_bytes")).isEqualTo("250");
-          assertThat(server.info("loading_loaded_perc")).isEqualTo("25.00");
-          assertThat(server.info("loading_eta_seconds")).isEqualTo("30");
-        });
+    whileLoading(() -> {
+      assertThat(server.info("loading")).isEqualTo("1");
+      assertThat(server.info("loading_total_bytes")).isEqualTo("1000");
+      assertThat(server.info("loading_loaded_bytes")).isEqualTo("250");
+      assertThat(server.info("loading_loaded_perc")).isEqualTo("25.00");
+      assertThat(server.info("loading_eta_seconds")).isEqualTo("30");
+    });
 
     assertThat(server.info("loading")).isEqualTo("0");
     assertThat(server.info("loading_loaded_perc")).isEqualTo("none");

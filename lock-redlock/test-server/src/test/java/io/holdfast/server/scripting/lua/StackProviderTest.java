@@ -142,12 +142,11 @@ class StackProviderTest {
 
       await()
           .atMost(Duration.ofMinutes(1))
-          .until(
-              () -> {
-                System.gc();
-                create.call();
-                return !threads.get(0).isAlive();
-              });
+          .until(() -> {
+            System.gc();
+            create.call();
+            return !threads.get(0).isAlive();
+          });
     }
   }
 

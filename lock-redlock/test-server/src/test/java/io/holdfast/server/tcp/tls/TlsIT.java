@@ -122,12 +122,11 @@ class TlsIT {
 
     try (RespClient client = RespClient.connect(port, TRUSTING)) {
       CompletableFuture<Void> requests =
-          CompletableFuture.runAsync(
-              () -> {
-                for (int i = 0; i < count; i++) {
-                  client.request(latin1("ECHO"), latin1(i + value));
-                }
-              });
+          CompletableFuture.runAsync(() -> {
+            for (int i = 0; i < count; i++) {
+              client.request(latin1("ECHO"), latin1(i + value));
+            }
+          });
       for (int i = 0; i < count; i++) {
         assertThat(client.reply()).endsWith("\r\n" + i + value + "\r\n");
       }

@@ -17,8 +17,7 @@ public final class MissingLock {
 
   private static boolean isInCoroutine() {
     return StackWalker.getInstance()
-        .walk(
-            frames ->
-                frames.anyMatch(frame -> frame.getClassName().startsWith("kotlinx.coroutines.")));
+        .walk(frames ->
+            frames.anyMatch(frame -> frame.getClassName().startsWith("kotlinx.coroutines.")));
   }
 }

@@ -29,15 +29,14 @@ final class NameConflicts {
       }
     }
     List<Finding> found = new ArrayList<>();
-    byName.forEach(
-        (name, users) -> {
-          if (users.size() > 1) {
-            users.sort(Comparator.comparing(user -> user.method().toString()));
-            mixedKinds(name.pattern, users).ifPresent(found::add);
-            mixedPermits(name.pattern, users).ifPresent(found::add);
-            found.addAll(unfencedWriters(name.pattern, users));
-          }
-        });
+    byName.forEach((name, users) -> {
+      if (users.size() > 1) {
+        users.sort(Comparator.comparing(user -> user.method().toString()));
+        mixedKinds(name.pattern, users).ifPresent(found::add);
+        mixedPermits(name.pattern, users).ifPresent(found::add);
+        found.addAll(unfencedWriters(name.pattern, users));
+      }
+    });
     return found;
   }
 
@@ -46,15 +45,13 @@ final class NameConflicts {
     return users.stream()
         .filter(other -> family(other) != family(first))
         .findFirst()
-        .map(
-            other ->
-                new Finding(
-                    "mixed-kinds",
-                    name,
-                    "Lock '%s' is %s in %s and %s in %s. These are separate locks, which do not exclude each other"
-                        .formatted(
-                            name, first.kind(), first.method(), other.kind(), other.method()),
-                    "Use one kind for this name, or READ together with WRITE"));
+        .map(other ->
+            new Finding(
+                "mixed-kinds",
+                name,
+                "Lock '%s' is %s in %s and %s in %s. These are separate locks, which do not exclude each other"
+                    .formatted(name, first.kind(), first.method(), other.kind(), other.method()),
+                "Use one kind for this name, or READ together with WRITE"));
   }
 
   private static LockKind family(LockOperation operation) {
@@ -67,19 +64,18 @@ final class NameConflicts {
     return limited.stream()
         .filter(other -> other.permits() != limited.get(0).permits())
         .findFirst()
-        .map(
-            other ->
-                new Finding(
-                    "mixed-permits",
-                    name,
-                    "Lock '%s' has permits = %s in %s and %s in %s, so the lower limit does not hold"
-                        .formatted(
-                            name,
-                            limited.get(0).permits(),
-                            limited.get(0).method(),
-                            other.permits(),
-                            other.method()),
-                    "Use the same number in both, or two names"));
+        .map(other ->
+            new Finding(
+                "mixed-permits",
+                name,
+                "Lock '%s' has permits = %s in %s and %s in %s, so the lower limit does not hold"
+                    .formatted(
+                        name,
+                        limited.get(0).permits(),
+                        limited.get(0).method(),
+                        other.permits(),
+                        other.method()),
+                "Use the same number in both, or two names"));
   }
 
   private static List<Finding> unfencedWriters(String name, List<LockOperation> users) {
@@ -93,15 +89,14 @@ final class NameConflicts {
     }
     return writers.stream()
         .filter(writer -> !writer.fenced())
-        .map(
-            writer ->
-                new Finding(
-                    "unfenced-writer",
-                    writer.method().toString(),
-                    "Lock '%s' is fenced in %s, but not in %s, so a holder that has lost it can still overwrite an update"
-                        .formatted(name, fenced.method(), writer.method()),
-                    "Set fenced = true in both, or @Transactional(readOnly = true) if it only"
-                        + " reads"))
+        .map(writer ->
+            new Finding(
+                "unfenced-writer",
+                writer.method().toString(),
+                "Lock '%s' is fenced in %s, but not in %s, so a holder that has lost it can still overwrite an update"
+                    .formatted(name, fenced.method(), writer.method()),
+                "Set fenced = true in both, or @Transactional(readOnly = true) if it only"
+                    + " reads"))
         .toList();
   }
 }

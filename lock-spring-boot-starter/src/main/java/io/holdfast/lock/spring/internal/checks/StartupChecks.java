@@ -29,15 +29,14 @@ public final class StartupChecks {
     List<Finding> found = new ArrayList<>();
     Set<Class<?>> searched = new HashSet<>();
     Set<LockOperation> all = new LinkedHashSet<>();
-    operationsByBean.forEach(
-        (name, locked) -> {
-          all.addAll(locked);
-          if (searched.add(locked.iterator().next().method().type())) {
-            mistakes
-                .search(() -> SelfCalls.find(locked, hasSubclassProxy.test(name)))
-                .ifPresent(calls -> calls.forEach(call -> found.add(finding(call))));
-          }
-        });
+    operationsByBean.forEach((name, locked) -> {
+      all.addAll(locked);
+      if (searched.add(locked.iterator().next().method().type())) {
+        mistakes
+            .search(() -> SelfCalls.find(locked, hasSubclassProxy.test(name)))
+            .ifPresent(calls -> calls.forEach(call -> found.add(finding(call))));
+      }
+    });
     for (LockOperation each : all) {
       found.addAll(ofMethod(each, isRepeatedCron, mistakes));
     }

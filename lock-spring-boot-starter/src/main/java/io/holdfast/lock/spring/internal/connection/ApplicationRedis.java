@@ -130,11 +130,10 @@ public final class ApplicationRedis
             .filter(this::hasCustomScope)
             .filter(
                 name -> used == null || used instanceof ScopedObject || originals.get(name) == used)
-            .map(
-                name ->
-                    ScopedProxyUtils.isScopedTarget(name)
-                        ? ScopedProxyUtils.getOriginalBeanName(name)
-                        : name)
+            .map(name ->
+                ScopedProxyUtils.isScopedTarget(name)
+                    ? ScopedProxyUtils.getOriginalBeanName(name)
+                    : name)
             .toList();
     if (!scoped.isEmpty()) {
       LOG.warn(

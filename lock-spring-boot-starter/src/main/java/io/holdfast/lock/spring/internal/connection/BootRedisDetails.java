@@ -78,11 +78,10 @@ public final class BootRedisDetails {
     return Stream.of("redisConnectionFactory", "redisConnectionFactoryVirtualThreads")
         .filter(beans::containsBeanDefinition)
         .map(bean -> beans.getBeanDefinition(bean).getFactoryBeanName())
-        .anyMatch(
-            declaring ->
-                declaring != null
-                    && declaring.startsWith("org.springframework.boot.")
-                    && declaring.endsWith("." + library + "ConnectionConfiguration"));
+        .anyMatch(declaring ->
+            declaring != null
+                && declaring.startsWith("org.springframework.boot.")
+                && declaring.endsWith("." + library + "ConnectionConfiguration"));
   }
 
   private static boolean isAnySet(Binder properties, String prefix, String... names) {
@@ -160,10 +159,9 @@ public final class BootRedisDetails {
     String user = (String) get(owner, "getUsername");
     return Optional.ofNullable((String) get(owner, "getPassword"))
         .filter(password -> !password.isEmpty())
-        .map(
-            password ->
-                new StaticCredentialsProvider(
-                    user == null || user.isEmpty() ? null : user, password.toCharArray()));
+        .map(password ->
+            new StaticCredentialsProvider(
+                user == null || user.isEmpty() ? null : user, password.toCharArray()));
   }
 
   private static List<String> nodes(Object deployment) {

@@ -92,9 +92,8 @@ public final class FencedConnection {
         && Arrays.stream(type.getMethods())
             .filter(method -> Modifier.isFinal(method.getModifiers()))
             .filter(method -> method.getDeclaringClass() != Object.class)
-            .allMatch(
-                method ->
-                    method.getName().startsWith("get") && !ClassUtils.hasMethod(jdbcType, method));
+            .allMatch(method ->
+                method.getName().startsWith("get") && !ClassUtils.hasMethod(jdbcType, method));
   }
 
   private static Object subclassProxy(Object target, MethodInterceptor advice) {

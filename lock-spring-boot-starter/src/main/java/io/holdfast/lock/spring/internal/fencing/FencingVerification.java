@@ -129,13 +129,10 @@ public final class FencingVerification
       return () -> {};
     }
     mistakes
-        .search(
-            () -> {
-              String entity = database.get().watchEntities(entities, call);
-              return isLate && entity != null
-                  ? MethodDatabase.entityBeforeLock(entity, call)
-                  : null;
-            })
+        .search(() -> {
+          String entity = database.get().watchEntities(entities, call);
+          return isLate && entity != null ? MethodDatabase.entityBeforeLock(entity, call) : null;
+        })
         .ifPresent(mistakes::report);
     return call.isNested() ? () -> {} : () -> mistakes.attempt(entities::afterCall);
   }
@@ -225,12 +222,11 @@ public final class FencingVerification
     }
     all.forEach(tables::offerToTargets);
     used.forEach((database, user) -> tables.require(user, database));
-    all.forEach(
-        (name, database) -> {
-          if (!used.containsKey(database)) {
-            offer(name, database);
-          }
-        });
+    all.forEach((name, database) -> {
+      if (!used.containsKey(database)) {
+        offer(name, database);
+      }
+    });
     claims.primaries(used.keySet());
     claims.others(all.values().stream().filter(database -> !used.containsKey(database)).toList());
     otherResources = findOtherResources(all.values());

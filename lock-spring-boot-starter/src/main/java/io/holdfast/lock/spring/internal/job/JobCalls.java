@@ -115,12 +115,11 @@ final class JobCalls implements ScheduledCall.Source {
               + " and let no wrapper pass the task to another thread");
     } else if (caller == JobCaller.OTHER) {
       for (TimerCall call : expected) {
-        call.ifLost(
-            () ->
-                logError(
-                    "its scheduled call has not reached the lock, and a call on another thread"
-                        + " has. If advice changes the thread, give it an order above"
-                        + " holdfast.lock.annotation.order, so that it runs inside the lock"));
+        call.ifLost(() ->
+            logError(
+                "its scheduled call has not reached the lock, and a call on another thread"
+                    + " has. If advice changes the thread, give it an order above"
+                    + " holdfast.lock.annotation.order, so that it runs inside the lock"));
       }
     }
   }

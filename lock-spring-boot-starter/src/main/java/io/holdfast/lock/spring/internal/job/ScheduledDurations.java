@@ -14,6 +14,7 @@ final class ScheduledDurations {
   static Duration of(long number, String text, TimeUnit unit) {
     return text.isBlank()
         ? Duration.of(number, unit.toChronoUnit())
-        : DurationFormatterUtils.detectAndParse(text, DurationFormat.Unit.fromChronoUnit(unit.toChronoUnit()));
+        : DurationFormatterUtils.detectAndParse(
+            text, DurationFormat.Unit.fromChronoUnit(unit.toChronoUnit()));
   }
 }

@@ -157,12 +157,11 @@ public final class UnlockedJobs
       if (job.getKey().isCalledBy(task)) {
         ConditionEvaluator condition = job.getValue();
         return new JobTask(task, List::of, /* isNamed= */ false)
-            .beside(
-                () -> {
-                  if (condition.evaluateForCall()) {
-                    task.run();
-                  }
-                });
+            .beside(() -> {
+              if (condition.evaluateForCall()) {
+                task.run();
+              }
+            });
       }
     }
     return task;

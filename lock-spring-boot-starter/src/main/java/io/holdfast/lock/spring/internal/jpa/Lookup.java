@@ -152,15 +152,14 @@ final class Lookup {
   /** A loaded collection is never changed, because a filter and another holder look alike. */
   private void compareCollections() {
     List<EarlierCollection> collections = new ArrayList<>();
-    reached.forEach(
-        (instance, withCollections) -> {
-          EarlierEntity owner = withCollections ? earlier.get(instance) : null;
-          if (owner != null && owner.isModifiable() && !copies.isKnownToBeDeleted(owner)) {
-            owner.collections().stream()
-                .filter(collection -> collection.needsComparison() && needsRead(collection))
-                .forEach(collections::add);
-          }
-        });
+    reached.forEach((instance, withCollections) -> {
+      EarlierEntity owner = withCollections ? earlier.get(instance) : null;
+      if (owner != null && owner.isModifiable() && !copies.isKnownToBeDeleted(owner)) {
+        owner.collections().stream()
+            .filter(collection -> collection.needsComparison() && needsRead(collection))
+            .forEach(collections::add);
+      }
+    });
     copies.load(collections.stream().map(EarlierCollection::owner).toList());
     for (EarlierCollection collection : collections) {
       String conflict = collection.conflictWith(copies);

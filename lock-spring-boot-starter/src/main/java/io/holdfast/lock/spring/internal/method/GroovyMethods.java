@@ -37,11 +37,10 @@ final class GroovyMethods {
   private static boolean isAccessor(Method method) {
     return Arrays.stream(method.getDeclaringClass().getDeclaredFields())
         .map(field -> StringUtils.capitalize(field.getName()))
-        .anyMatch(
-            property ->
-                method.getParameterCount() == 0
-                    ? method.getName().equals("get" + property)
-                        || method.getName().equals("is" + property)
-                    : method.getName().equals("set" + property));
+        .anyMatch(property ->
+            method.getParameterCount() == 0
+                ? method.getName().equals("get" + property)
+                    || method.getName().equals("is" + property)
+                : method.getName().equals("set" + property));
   }
 }

@@ -71,10 +71,9 @@ public record LockedMethod(
   private static boolean declaresJob(Method method) {
     MergedAnnotations all = MergedAnnotations.from(method, SearchStrategy.TYPE_HIERARCHY);
     return all.stream(DistributedJob.class)
-        .anyMatch(
-            job ->
-                all.stream(DistributedLock.class)
-                    .allMatch(lock -> job.getAggregateIndex() <= lock.getAggregateIndex()));
+        .anyMatch(job ->
+            all.stream(DistributedLock.class)
+                .allMatch(lock -> job.getAggregateIndex() <= lock.getAggregateIndex()));
   }
 
   /** Returns the annotations that Spring schedules for the method. */

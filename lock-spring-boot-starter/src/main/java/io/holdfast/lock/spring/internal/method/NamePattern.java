@@ -24,11 +24,10 @@ public record NamePattern(String text, String variable) {
   /** Guesses the patterns of names that no annotation declares, such as {@code token:*}. */
   public static List<NamePattern> guess(List<String> names) {
     return names.stream()
-        .map(
-            name -> {
-              Matcher prefix = BEFORE_KEY.matcher(name);
-              return new NamePattern(prefix.lookingAt() ? prefix.group() + "*" : name, "");
-            })
+        .map(name -> {
+          Matcher prefix = BEFORE_KEY.matcher(name);
+          return new NamePattern(prefix.lookingAt() ? prefix.group() + "*" : name, "");
+        })
         .distinct()
         .limit(MAX_GUESSES)
         .toList();

@@ -100,29 +100,27 @@ public final class ReactiveCall {
   }
 
   private Mono<Object> mono() {
-    return Mono.deferContextual(
-        context -> {
-          ReactiveWork work = new ReactiveWork(context, operation);
-          Instant time = inheritedTime(context);
-          return lease(context, work)
-              .<Object>mono(lease -> body(lease, work, time).flatMap(Mono::from))
-              .doOnCancel(work::onCancel)
-              .contextWrite(captured -> captured.putAll(context))
-              .contextCapture();
-        });
+    return Mono.deferContextual(context -> {
+      ReactiveWork work = new ReactiveWork(context, operation);
+      Instant time = inheritedTime(context);
+      return lease(context, work)
+          .<Object>mono(lease -> body(lease, work, time).flatMap(Mono::from))
+          .doOnCancel(work::onCancel)
+          .contextWrite(captured -> captured.putAll(context))
+          .contextCapture();
+    });
   }
 
   private Flux<Object> flux() {
-    return Flux.deferContextual(
-        context -> {
-          ReactiveWork work = new ReactiveWork(context, operation);
-          Instant time = inheritedTime(context);
-          return lease(context, work)
-              .<Object>flux(lease -> body(lease, work, time).flatMapMany(Function.identity()))
-              .doOnCancel(work::onCancel)
-              .contextWrite(captured -> captured.putAll(context))
-              .contextCapture();
-        });
+    return Flux.deferContextual(context -> {
+      ReactiveWork work = new ReactiveWork(context, operation);
+      Instant time = inheritedTime(context);
+      return lease(context, work)
+          .<Object>flux(lease -> body(lease, work, time).flatMapMany(Function.identity()))
+          .doOnCancel(work::onCancel)
+          .contextWrite(captured -> captured.putAll(context))
+          .contextCapture();
+    });
   }
 
   /** Returns the scheduled time of the enclosing locked call. A job inherits none. */
@@ -185,18 +183,17 @@ public final class ReactiveCall {
   private CompletableFuture<CallLease> startElsewhere(
       @Nullable ScheduledCall scheduled, Transactions transactions) {
     CompletableFuture<CallLease> opened = new CompletableFuture<>();
-    blocking.execute(
-        () -> {
-          try {
-            CallLease lease = start(scheduled, transactions);
-            if (!opened.complete(lease)) {
-              lease.cancelled();
-              lease.close();
-            }
-          } catch (Throwable e) {
-            opened.completeExceptionally(e);
-          }
-        });
+    blocking.execute(() -> {
+      try {
+        CallLease lease = start(scheduled, transactions);
+        if (!opened.complete(lease)) {
+          lease.cancelled();
+          lease.close();
+        }
+      } catch (Throwable e) {
+        opened.completeExceptionally(e);
+      }
+    });
     return opened;
   }
 
@@ -211,24 +208,22 @@ public final class ReactiveCall {
     Thread subscriber = Thread.currentThread();
     return lease
         .materialize()
-        .flatMap(
-            outcome ->
-                (Thread.currentThread() == subscriber || Schedulers.isInNonBlockingThread())
-                        && isReply(outcome)
-                    ? Mono.just(outcome).publishOn(Schedulers.fromExecutor(blocking))
-                    : Mono.just(outcome))
-        .handle(
-            (acquired, sink) -> {
-              try {
-                sink.next(publisher(acquired, work, time));
-              } catch (Throwable e) {
-                if (Exceptions.isFatal(e)) {
-                  sink.next(failed(e));
-                } else {
-                  sink.error(e);
-                }
-              }
-            });
+        .flatMap(outcome ->
+            (Thread.currentThread() == subscriber || Schedulers.isInNonBlockingThread())
+                    && isReply(outcome)
+                ? Mono.just(outcome).publishOn(Schedulers.fromExecutor(blocking))
+                : Mono.just(outcome))
+        .handle((acquired, sink) -> {
+          try {
+            sink.next(publisher(acquired, work, time));
+          } catch (Throwable e) {
+            if (Exceptions.isFatal(e)) {
+              sink.next(failed(e));
+            } else {
+              sink.error(e);
+            }
+          }
+        });
   }
 
   /** Hides the source from operators, which would throw a fatal error instead of signalling it. */
@@ -278,10 +273,8 @@ public final class ReactiveCall {
       MethodInvocation rest = newInvocation(lease, work);
       // Aspects look for the invocation in a thread-local, which the proxy has cleared by now.
       Object result =
-          lease.run(
-              () ->
-                  ScheduledTime.run(
-                      lease, () -> ExposeInvocationInterceptor.INSTANCE.invoke(rest)));
+          lease.run(() ->
+              ScheduledTime.run(lease, () -> ExposeInvocationInterceptor.INSTANCE.invoke(rest)));
       return published(
           result == null || result instanceof Publisher || !HAS_COROUTINES
               ? result
@@ -325,12 +318,11 @@ public final class ReactiveCall {
     // The doOnTerminate and doOnError of a Flux would throw a fatal error instead of passing it on.
     return adapter != null && adapter.isMultiValue()
         ? Flux.from(asTask(Flux.from(body), lease, work))
-            .doOnEach(
-                signal -> {
-                  if (!signal.isOnNext()) {
-                    work.onBodyEnded();
-                  }
-                })
+            .doOnEach(signal -> {
+              if (!signal.isOnNext()) {
+                work.onBodyEnded();
+              }
+            })
             .takeUntilOther(loss)
             .transform(FatalErrors::signal)
             .concatWith(failure)

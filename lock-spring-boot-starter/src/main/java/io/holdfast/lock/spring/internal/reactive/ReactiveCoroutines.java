@@ -101,11 +101,10 @@ final class ReactiveCoroutines {
     for (ReactiveWork each = innermost; each != null; each = each.outer) {
       ReactiveWork work = each;
       if (work.begin(job, keepsLease)) {
-        job.invokeOnCompletion(
-            cause -> {
-              work.end(job);
-              return Unit.INSTANCE;
-            });
+        job.invokeOnCompletion(cause -> {
+          work.end(job);
+          return Unit.INSTANCE;
+        });
       }
     }
   }

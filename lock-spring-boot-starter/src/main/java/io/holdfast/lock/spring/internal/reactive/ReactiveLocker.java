@@ -53,24 +53,22 @@ public final class ReactiveLocker {
               ? CompletableFuture.completedStage(
                   new CallLease(operation, names, leases, null, outer))
               : acquire(request.forNames(missing), isNested, transactions, needed)
-                  .thenApply(
-                      acquired -> {
-                        leases.add(acquired);
-                        acquired.holdFor(scope, transactions);
-                        return new CallLease(operation, names, leases, acquired, outer);
-                      });
+                  .thenApply(acquired -> {
+                    leases.add(acquired);
+                    acquired.holdFor(scope, transactions);
+                    return new CallLease(operation, names, leases, acquired, outer);
+                  });
       return opened
           .thenCompose(this::start)
-          .exceptionallyCompose(
-              failure -> {
-                SharedLease.leaveAll(leases);
-                Throwable cause = Stages.unwrap(failure);
-                return CompletableFuture.failedStage(
-                    cause instanceof LockTimeoutException timeout
-                        ? CallLocker.explained(
-                            timeout, CallLocker.heldAround(outer, transactions.kept()))
-                        : cause);
-              });
+          .exceptionallyCompose(failure -> {
+            SharedLease.leaveAll(leases);
+            Throwable cause = Stages.unwrap(failure);
+            return CompletableFuture.failedStage(
+                cause instanceof LockTimeoutException timeout
+                    ? CallLocker.explained(
+                        timeout, CallLocker.heldAround(outer, transactions.kept()))
+                    : cause);
+          });
     } catch (Throwable e) {
       SharedLease.leaveAll(leases);
       throw e;
@@ -93,23 +91,21 @@ public final class ReactiveLocker {
     SharedLease shared = calls.enter(request, isNested);
     transactions.onAcquisition(shared);
     // The lock may be granted despite a cancellation, so the caller's next call must wait for it.
-    needed.exceptionally(
-        cancellation -> {
-          ReactiveClosing.onCancellation(shared);
-          return null;
-        });
+    needed.exceptionally(cancellation -> {
+      ReactiveClosing.onCancellation(shared);
+      return null;
+    });
     CompletableFuture<?> closed = ReactiveClosing.of(calls).await(request);
     return CompletableFuture.anyOf(needed.toCompletableFuture(), closed)
         .thenCompose(any -> releaseFailedCall(request))
         .thenCompose(released -> acquireWhile(needed.toCompletableFuture(), shared))
-        .handle(
-            (lease, failure) -> {
-              if (failure == null) {
-                return shared.granted(lease);
-              }
-              shared.exit();
-              throw new CompletionException(Stages.unwrap(failure));
-            });
+        .handle((lease, failure) -> {
+          if (failure == null) {
+            return shared.granted(lease);
+          }
+          shared.exit();
+          throw new CompletionException(Stages.unwrap(failure));
+        });
   }
 
   /**
@@ -123,13 +119,12 @@ public final class ReactiveLocker {
       var unused = needed.handle((any, failure) -> acquisition.cancel(false));
       return acquisition;
     }
-    return acquisition.thenCompose(
-        lease ->
-            needed.isCancelled()
-                ? lease
-                    .releaseAsync()
-                    .thenCompose(any -> CompletableFuture.failedStage(new CancellationException()))
-                : CompletableFuture.completedStage(lease));
+    return acquisition.thenCompose(lease ->
+        needed.isCancelled()
+            ? lease
+                .releaseAsync()
+                .thenCompose(any -> CompletableFuture.failedStage(new CancellationException()))
+            : CompletableFuture.completedStage(lease));
   }
 
   private CompletionStage<?> releaseFailedCall(LockRequest repetition) {

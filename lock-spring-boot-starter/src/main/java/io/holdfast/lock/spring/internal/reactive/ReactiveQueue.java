@@ -105,10 +105,9 @@ final class ReactiveQueue {
       isAlone &= callCounts.merge(name, 1, Integer::sum) == 1;
     }
     var unused =
-        ended.thenRun(
-            () ->
-                names.forEach(
-                    name -> callCounts.computeIfPresent(name, (any, n) -> n == 1 ? null : n - 1)));
+        ended.thenRun(() ->
+            names.forEach(
+                name -> callCounts.computeIfPresent(name, (any, n) -> n == 1 ? null : n - 1)));
     return isAlone;
   }
 
@@ -131,14 +130,13 @@ final class ReactiveQueue {
     long since = System.nanoTime();
     return acquisition
         .get()
-        .whenComplete(
-            (lease, failure) -> {
-              if (failure == null) {
-                names.forEach(refusals::remove);
-              } else if (Stages.unwrap(failure) instanceof LockException cause) {
-                refusals.put(names.get(0), new Refusal(operation, names, since, cause));
-              }
-            });
+        .whenComplete((lease, failure) -> {
+          if (failure == null) {
+            names.forEach(refusals::remove);
+          } else if (Stages.unwrap(failure) instanceof LockException cause) {
+            refusals.put(names.get(0), new Refusal(operation, names, since, cause));
+          }
+        });
   }
 
   /** Only the first call in the queue of the name runs this method. */

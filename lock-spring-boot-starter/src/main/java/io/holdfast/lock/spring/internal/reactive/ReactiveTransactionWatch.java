@@ -92,11 +92,10 @@ final class ReactiveTransactionWatch {
    */
   synchronized boolean hasOpen(boolean countsUnused) {
     return records.entrySet().stream()
-        .anyMatch(
-            each ->
-                each.getKey()
-                    .isOpenSince(
-                        each.getValue().start(), countsUnused || !each.getValue().mayBeDropped()));
+        .anyMatch(each ->
+            each.getKey()
+                .isOpenSince(
+                    each.getValue().start(), countsUnused || !each.getValue().mayBeDropped()));
   }
 
   /**
@@ -108,15 +107,14 @@ final class ReactiveTransactionWatch {
    * concurrently, and may never run the callbacks of the suspended transaction.
    */
   synchronized void onClose(@Nullable SharedLease acquired, Duration limit) {
-    records.forEach(
-        (record, watched) -> {
-          Start start = watched.start();
-          if (!start.isOfCaller()) {
-            record.markClosing();
-          } else if (acquired != null && record.depth() > start.depth()) {
-            record.releaseAfter(limit, acquired);
-          }
-        });
+    records.forEach((record, watched) -> {
+      Start start = watched.start();
+      if (!start.isOfCaller()) {
+        record.markClosing();
+      } else if (acquired != null && record.depth() > start.depth()) {
+        record.releaseAfter(limit, acquired);
+      }
+    });
   }
 
   /** Reports each {@link TransactionContext} that is read from it, or from a derived context. */

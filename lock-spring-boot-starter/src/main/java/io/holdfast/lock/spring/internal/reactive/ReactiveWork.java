@@ -104,16 +104,15 @@ final class ReactiveWork {
 
   /** Returns {@link #opened}. Leaves the leases that arrive after a cancellation. */
   CompletableFuture<CallLease> open(CompletionStage<CallLease> acquisition) {
-    acquisition.whenComplete(
-        (lease, failure) -> {
-          if (failure != null) {
-            ended.complete(null);
-            opened.completeExceptionally(Stages.unwrap(failure));
-          } else if (!opened.complete(lease)) {
-            lease.stop();
-            SharedLease.leaveAll(lease.leases()).thenRun(() -> ended.complete(null));
-          }
-        });
+    acquisition.whenComplete((lease, failure) -> {
+      if (failure != null) {
+        ended.complete(null);
+        opened.completeExceptionally(Stages.unwrap(failure));
+      } else if (!opened.complete(lease)) {
+        lease.stop();
+        SharedLease.leaveAll(lease.leases()).thenRun(() -> ended.complete(null));
+      }
+    });
     return opened;
   }
 

@@ -2,7 +2,6 @@ package io.holdfast.lock.spring.internal.reactive;
 
 import io.holdfast.lock.spring.internal.job.ScheduledTime;
 import java.lang.reflect.Field;
-import java.lang.reflect.UndeclaredThrowableException;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -11,7 +10,6 @@ import org.aopalliance.intercept.MethodInterceptor;
 import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.framework.ReflectiveMethodInvocation;
-import org.springframework.core.KotlinDetector;
 import org.springframework.util.ReflectionUtils;
 
 /**

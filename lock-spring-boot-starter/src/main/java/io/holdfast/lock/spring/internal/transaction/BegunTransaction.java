@@ -111,17 +111,16 @@ final class BegunTransaction {
    */
   static @Nullable BegunTransaction hiddenFor(LockOperation operation) {
     DeclaredTransaction declared = operation.transaction();
-    return findOpen(
-        each ->
-            each.isHidden
-                && each.hasResource()
-                && operation.isExclusive()
-                && !each.execution.isReadOnly()
-                && !TestTransactions.is(each.execution)
-                && (!TransactionRecord.isActive()
-                    || (declared.joinsToWrite()
-                        && declared.manager().get() instanceof PlatformTransactionManager own
-                        && each.isJoinedBy(own))));
+    return findOpen(each ->
+        each.isHidden
+            && each.hasResource()
+            && operation.isExclusive()
+            && !each.execution.isReadOnly()
+            && !TestTransactions.is(each.execution)
+            && (!TransactionRecord.isActive()
+                || (declared.joinsToWrite()
+                    && declared.manager().get() instanceof PlatformTransactionManager own
+                    && each.isJoinedBy(own))));
   }
 
   /** Holds the lease until this transaction has completed. */

@@ -57,11 +57,10 @@ final class CallStack {
 
   /** Returns whether the lock client was called through Spring Integration or ShedLock. */
   static boolean isThroughAdapter() {
-    return STACK.walk(
-        frames ->
-            frames
-                .takeWhile(CallStack::isPlumbing)
-                .anyMatch(frame -> ADAPTERS.matcher(frame.getClassName()).lookingAt()));
+    return STACK.walk(frames ->
+        frames
+            .takeWhile(CallStack::isPlumbing)
+            .anyMatch(frame -> ADAPTERS.matcher(frame.getClassName()).lookingAt()));
   }
 
   /**
@@ -81,21 +80,20 @@ final class CallStack {
    * @param owner the method that has begun the transaction, at which the search ends
    */
   static List<CallSite> helperCallers(String owner) {
-    return STACK.walk(
-        frames -> {
-          Iterator<StackWalker.StackFrame> outwards =
-              frames.dropWhile(CallStack::isPlumbing).skip(1).iterator();
-          List<CallSite> callers = new ArrayList<>();
-          boolean isAtOwner = false;
-          while (!isAtOwner && callers.size() < MAX_CALLERS && outwards.hasNext()) {
-            StackWalker.StackFrame frame = outwards.next();
-            if (!isPlumbing(frame) && !isLibrary(frame)) {
-              callers.add(CallSite.of(frame));
-            }
-            isAtOwner = isOf(owner, frame);
-          }
-          return callers;
-        });
+    return STACK.walk(frames -> {
+      Iterator<StackWalker.StackFrame> outwards =
+          frames.dropWhile(CallStack::isPlumbing).skip(1).iterator();
+      List<CallSite> callers = new ArrayList<>();
+      boolean isAtOwner = false;
+      while (!isAtOwner && callers.size() < MAX_CALLERS && outwards.hasNext()) {
+        StackWalker.StackFrame frame = outwards.next();
+        if (!isPlumbing(frame) && !isLibrary(frame)) {
+          callers.add(CallSite.of(frame));
+        }
+        isAtOwner = isOf(owner, frame);
+      }
+      return callers;
+    });
   }
 
   /** The frame of a proxy counts too, because an aspect runs while its method has no frame. */
@@ -137,9 +135,8 @@ final class CallStack {
   static @Nullable String templateCaller() {
     String template = TransactionTemplate.class.getName();
     return STACK
-        .walk(
-            frames ->
-                firstCaller(frames.dropWhile(frame -> !frame.getClassName().equals(template))))
+        .walk(frames ->
+            firstCaller(frames.dropWhile(frame -> !frame.getClassName().equals(template))))
         .map(CallSite::place)
         .orElse(null);
   }

@@ -24,14 +24,13 @@ public final class KeptLeases implements TransactionRecord.Part {
   static void keep(SharedLease lease) {
     TransactionRecord transaction = TransactionRecord.current();
     KeptLeases kept = transaction.part(KeptLeases.class, KeptLeases::new);
-    transaction.afterCompletion(
-        status -> {
-          if (status == TransactionSynchronization.STATUS_ROLLED_BACK) {
-            lease.markRolledBack();
-          }
-          kept.remove(lease);
-          lease.leave();
-        });
+    transaction.afterCompletion(status -> {
+      if (status == TransactionSynchronization.STATUS_ROLLED_BACK) {
+        lease.markRolledBack();
+      }
+      kept.remove(lease);
+      lease.leave();
+    });
     lease.join();
     kept.add(lease);
   }

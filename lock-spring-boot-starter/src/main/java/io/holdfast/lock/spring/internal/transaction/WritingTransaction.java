@@ -33,11 +33,10 @@ public record WritingTransaction(@Nullable String owner, boolean isCertain) {
       return null;
     }
     BegunTransaction open =
-        BegunTransaction.findOpen(
-            each ->
-                each.hasResource()
-                    && (isWriterJoining || !each.execution.isReadOnly())
-                    && !TestTransactions.is(each.execution));
+        BegunTransaction.findOpen(each ->
+            each.hasResource()
+                && (isWriterJoining || !each.execution.isReadOnly())
+                && !TestTransactions.is(each.execution));
     return open == null
         ? null
         : new WritingTransaction(CallStack.asMethod(open.execution.getTransactionName()), true);

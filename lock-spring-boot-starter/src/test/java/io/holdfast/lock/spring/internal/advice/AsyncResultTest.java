@@ -292,11 +292,10 @@ class AsyncResultTest extends CallFixture {
     ScheduledCall.Waiting run =
         transactions -> {
           CallLease lease =
-              assertDoesNotThrow(
-                  () ->
-                      lock.jobs()
-                          .locker()
-                          .open(operation.get(), List.of("lock:a"), null, transactions));
+              assertDoesNotThrow(() ->
+                  lock.jobs()
+                      .locker()
+                      .open(operation.get(), List.of("lock:a"), null, transactions));
           seen.add(held());
           return lease;
         };
@@ -323,11 +322,10 @@ class AsyncResultTest extends CallFixture {
   void shutdown_waitsForANestedCallThatHasBegunSince() throws InterruptedException {
     CompletableFuture<Long> activeAtTheEnd = new CompletableFuture<>();
     Thread shutdown =
-        new Thread(
-            () -> {
-              calls.shut(Duration.ofMinutes(1));
-              activeAtTheEnd.complete(calls.count());
-            });
+        new Thread(() -> {
+          calls.shut(Duration.ofMinutes(1));
+          activeAtTheEnd.complete(calls.count());
+        });
     methods.blocking(
         keys("a"),
         () -> {

@@ -18,11 +18,10 @@ class UnlockedWorkTest {
     Mistakes mistakes = new Mistakes(MistakePolicy.WARN, List.of());
     AtomicInteger reports = new AtomicInteger();
     Consumer<SuspectKey> warning =
-        UnlockedWork.suspectKeyCheck(
-            () -> {
-              reports.incrementAndGet();
-              return mistakes;
-            });
+        UnlockedWork.suspectKeyCheck(() -> {
+          reports.incrementAndGet();
+          return mistakes;
+        });
 
     for (String name : List.of("run", "run", "start", "run", "start")) {
       LockedMethod method =

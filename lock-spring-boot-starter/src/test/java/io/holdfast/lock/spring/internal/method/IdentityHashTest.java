@@ -115,10 +115,9 @@ class IdentityHashTest {
                 new Form(text),
                 proxyOf(new Form(text))))
         .map(Form::new)
-        .allSatisfy(
-            form ->
-                assertThat(Keys.of("#{#root.args}", form))
-                    .isEqualTo(Keys.of("#{#root.args}", form.toString())));
+        .allSatisfy(form ->
+            assertThat(Keys.of("#{#root.args}", form))
+                .isEqualTo(Keys.of("#{#root.args}", form.toString())));
   }
 
   @ParameterizedTest

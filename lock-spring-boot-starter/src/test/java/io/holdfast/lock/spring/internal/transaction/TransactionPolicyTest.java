@@ -106,9 +106,8 @@ class TransactionPolicyTest extends CallFixture {
   void mutex_isRefusedBeforeAnyRequest() {
     mutex(
             "a",
-            elsewhere(
-                () ->
-                    assertThatIllegalStateException().isThrownBy(() -> inTransaction(mutex("a")))))
+            elsewhere(() ->
+                assertThatIllegalStateException().isThrownBy(() -> inTransaction(mutex("a")))))
         .run();
   }
 

@@ -97,15 +97,14 @@ abstract class InstancesFixture {
             "holdfast.lock.redis.request-timeout=10s",
             "holdfast.lock.redlock.node-timeout=10s",
             "holdfast.lock.redlock.delayed-restart=no-node")
-        .run(
-            context ->
-                serverMillis[0] =
-                    JobRecords.of(context.getBean(LockClient.class))
-                        .orElseThrow()
-                        .send("daily", update, (first, second, now) -> second)
-                        .toCompletableFuture()
-                        .join()
-                        .serverMillis());
+        .run(context ->
+            serverMillis[0] =
+                JobRecords.of(context.getBean(LockClient.class))
+                    .orElseThrow()
+                    .send("daily", update, (first, second, now) -> second)
+                    .toCompletableFuture()
+                    .join()
+                    .serverMillis());
     return serverMillis[0];
   }
 

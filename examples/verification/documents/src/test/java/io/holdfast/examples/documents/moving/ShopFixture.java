@@ -50,16 +50,11 @@ class ShopFixture {
     repeat(() -> locks.lock("order").callWithLease(lease -> work("mutex", lease)));
     repeat(
         () -> locks.readWriteLock("prices").readLock().callWithLease(lease -> work("read", lease)));
-    repeat(
-        () ->
-            locks.readWriteLock("prices").writeLock().callWithLease(lease -> work("write", lease)));
+    repeat(() ->
+        locks.readWriteLock("prices").writeLock().callWithLease(lease -> work("write", lease)));
     for (int i = 0; i < PERMITS; i++) {
-      repeat(
-          () ->
-              locks
-                  .semaphore("exports", PERMITS)
-                  .permit()
-                  .callWithLease(one -> work("permit", one)));
+      repeat(() ->
+          locks.semaphore("exports", PERMITS).permit().callWithLease(one -> work("permit", one)));
     }
     locks.election("feed").lead(ShopFixture::lead);
   }

@@ -185,11 +185,10 @@ abstract class OutboxContract {
     Receiver server = startWithoutSchedule();
 
     transaction()
-        .executeWithoutResult(
-            status -> {
-              mails().sendAfterCommit(RECEIPT);
-              status.setRollbackOnly();
-            });
+        .executeWithoutResult(status -> {
+          mails().sendAfterCommit(RECEIPT);
+          status.setRollbackOnly();
+        });
     mails().sendPending();
 
     assertThat(server.calls).isEmpty();

@@ -304,9 +304,8 @@ class JobApplicationTest {
           CompletableFuture.runAsync(
               () -> start(AlsoWhenReady.class, "holdfast.lock.wait-time=1h"),
               task -> new Thread(task).start());
-      await(
-          () ->
-              ready.isDone() || !elsewhere.admin().inspect(loading.lockName()).waiters().isEmpty());
+      await(() ->
+          ready.isDone() || !elsewhere.admin().inspect(loading.lockName()).waiters().isEmpty());
       assertThat(ready).isNotDone();
     }
 

@@ -47,29 +47,27 @@ class QuorumOutageIT {
 
   @Test
   void withUris_doesNoHarm() throws Exception {
-    assertHarmless(
-        uris ->
-            closed(
-                RedLocks.builder()
-                    .uris(uris)
-                    .delayedRestart(DelayedRestart.NO_NODE)
-                    .longestLeaseTime(Duration.ofHours(1))
-                    .defaultOptions(ServerFixture.HELD_FOR_AN_HOUR)
-                    .connect()));
+    assertHarmless(uris ->
+        closed(
+            RedLocks.builder()
+                .uris(uris)
+                .delayedRestart(DelayedRestart.NO_NODE)
+                .longestLeaseTime(Duration.ofHours(1))
+                .defaultOptions(ServerFixture.HELD_FOR_AN_HOUR)
+                .connect()));
   }
 
   @Test
   void withSpringsSettings_doesNoHarm() throws Exception {
-    assertHarmless(
-        uris ->
-            closed(
-                    SpringWay.context(
-                        Map.of(
-                            "holdfast.lock.lease-time", "1h",
-                            "holdfast.lock.redlock.longest-lease-time", "1h",
-                            "holdfast.lock.redlock.delayed-restart", "no-node",
-                            "holdfast.lock.redlock.nodes", String.join(",", uris))))
-                .getBean(LockClient.class));
+    assertHarmless(uris ->
+        closed(
+                SpringWay.context(
+                    Map.of(
+                        "holdfast.lock.lease-time", "1h",
+                        "holdfast.lock.redlock.longest-lease-time", "1h",
+                        "holdfast.lock.redlock.delayed-restart", "no-node",
+                        "holdfast.lock.redlock.nodes", String.join(",", uris))))
+            .getBean(LockClient.class));
   }
 
   private void assertHarmless(Function<List<String>, LockClient> connect) throws Exception {

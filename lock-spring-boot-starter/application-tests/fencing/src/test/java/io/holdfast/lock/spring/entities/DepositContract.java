@@ -47,12 +47,11 @@ abstract class DepositContract extends WalletFixture {
   @ParameterizedTest
   @ValueSource(strings = {"task", "locked-task"})
   void deposits_inAsynchronousRequests_areAllStored(String path) throws Exception {
-    inParallel(
-        () -> {
-          MvcResult started = web.perform(post("/deposit/" + path)).andReturn();
-          assertThat(started.getAsyncResult(Duration.ofMinutes(1).toMillis())).isEqualTo(true);
-          return web.perform(asyncDispatch(started)).andExpect(status().isOk());
-        });
+    inParallel(() -> {
+      MvcResult started = web.perform(post("/deposit/" + path)).andReturn();
+      assertThat(started.getAsyncResult(Duration.ofMinutes(1).toMillis())).isEqualTo(true);
+      return web.perform(asyncDispatch(started)).andExpect(status().isOk());
+    });
 
     assertThat(stored(Model.Wallet::balance)).isEqualTo(100);
   }
@@ -61,15 +60,14 @@ abstract class DepositContract extends WalletFixture {
   void deposits_thatAreFlushedAfterTheRelease_areStoredOrRefused() throws Exception {
     AtomicInteger confirmed = new AtomicInteger();
 
-    inParallel(
-        () -> {
-          try {
-            web.perform(post("/deposit/late")).andExpect(status().isOk());
-            return confirmed.incrementAndGet();
-          } catch (ServletException e) {
-            return assertThat(e).hasCauseInstanceOf(OptimisticLockingFailureException.class);
-          }
-        });
+    inParallel(() -> {
+      try {
+        web.perform(post("/deposit/late")).andExpect(status().isOk());
+        return confirmed.incrementAndGet();
+      } catch (ServletException e) {
+        return assertThat(e).hasCauseInstanceOf(OptimisticLockingFailureException.class);
+      }
+    });
 
     assertThat(stored(Model.Wallet::balance)).isPositive().isEqualTo(confirmed.get());
   }
@@ -121,12 +119,11 @@ abstract class DepositContract extends WalletFixture {
     CompletableFuture<Void> older =
         CompletableFuture.runAsync(
             () ->
-                locked.fenced(
-                    () -> {
-                      wallet().balance += 10;
-                      hasRead.complete(true);
-                      mayCommit.join();
-                    }),
+                locked.fenced(() -> {
+                  wallet().balance += 10;
+                  hasRead.complete(true);
+                  mayCommit.join();
+                }),
             task -> new Thread(task, "older holder").start());
     hasRead.join();
     locks.admin().forceRelease("wallet");
@@ -138,41 +135,37 @@ abstract class DepositContract extends WalletFixture {
           wallet.balance++;
         };
 
-    inRequest(
-        () -> {
-          wallet();
-          if (isWithinUnfencedCall) {
-            locked.withoutTransaction(() -> locked.fenced(deposit));
-          } else {
-            locked.fenced(deposit);
-          }
-        });
+    inRequest(() -> {
+      wallet();
+      if (isWithinUnfencedCall) {
+        locked.withoutTransaction(() -> locked.fenced(deposit));
+      } else {
+        locked.fenced(deposit);
+      }
+    });
 
     assertThat(stored(Model.Wallet::balance)).isOne();
   }
 
   @Test
   void rowThatChangesAfterTheLock_isSeenByTheTransaction() throws Exception {
-    inRequest(
-        () -> {
-          wallet();
-          locked.withoutTransaction(
-              () -> {
-                meanwhile(wallet -> wallet.coins.get(0).amount = 7);
-                locked.run(() -> assertThat(wallet().coins).extracting("amount").contains(7));
-              });
-        });
+    inRequest(() -> {
+      wallet();
+      locked.withoutTransaction(() -> {
+        meanwhile(wallet -> wallet.coins.get(0).amount = 7);
+        locked.run(() -> assertThat(wallet().coins).extracting("amount").contains(7));
+      });
+    });
   }
 
   /** Without auto-commit, the query has begun a transaction on the request's connection. */
   @Test
   void queryWithoutEntities_beforeTheLock_leavesNoSnapshot() throws Exception {
-    inRequest(
-        () -> {
-          entities.createQuery("SELECT count(*) FROM Wallet").getSingleResult();
-          meanwhile(wallet -> wallet.balance++);
-          locked.run(() -> wallet().balance++);
-        });
+    inRequest(() -> {
+      entities.createQuery("SELECT count(*) FROM Wallet").getSingleResult();
+      meanwhile(wallet -> wallet.balance++);
+      locked.run(() -> wallet().balance++);
+    });
 
     assertThat(stored(Model.Wallet::balance)).isEqualTo(2);
   }

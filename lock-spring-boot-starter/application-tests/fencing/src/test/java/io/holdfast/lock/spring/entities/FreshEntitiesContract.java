@@ -62,16 +62,14 @@ abstract class FreshEntitiesContract extends WithoutRivalContract {
   @MethodSource("lookups")
   void lookup_ofAChangedRow_updatesTheSameObject(Function<EntityManager, Object> lookup)
       throws Exception {
-    inRequest(
-        () -> {
-          Wallet early = wallet();
-          meanwhile(wallet -> wallet.balance = 5);
-          locked.run(
-              () -> {
-                assertThat(lookup.apply(entities)).isSameAs(early);
-                early.balance++;
-              });
-        });
+    inRequest(() -> {
+      Wallet early = wallet();
+      meanwhile(wallet -> wallet.balance = 5);
+      locked.run(() -> {
+        assertThat(lookup.apply(entities)).isSameAs(early);
+        early.balance++;
+      });
+    });
 
     assertThat(stored(Wallet::balance)).isEqualTo(6);
   }
@@ -132,26 +130,24 @@ abstract class FreshEntitiesContract extends WithoutRivalContract {
   void lookup_byNaturalId_seesTheChangedRow() throws Exception {
     save(new Page());
 
-    inRequest(
-        () -> {
-          entities.find(Page.class, 0);
-          meanwhile(() -> entities.find(Page.class, 0).words = 5);
-          Session session = entities.unwrap(Session.class);
+    inRequest(() -> {
+      entities.find(Page.class, 0);
+      meanwhile(() -> entities.find(Page.class, 0).words = 5);
+      Session session = entities.unwrap(Session.class);
 
-          locked.run(
-              () -> assertThat(session.bySimpleNaturalId(Page.class).load(0).words).isEqualTo(5));
-        });
+      locked.run(
+          () -> assertThat(session.bySimpleNaturalId(Page.class).load(0).words).isEqualTo(5));
+    });
   }
 
   @Test
   void lazyLoading_ofAnEarlierEntity_seesTheChangedRow() throws Exception {
-    inRequest(
-        () -> {
-          Wallet early = entities.find(Coin.class, 1).wallet;
-          meanwhile(wallet -> wallet.coins.get(0).amount = 0);
+    inRequest(() -> {
+      Wallet early = entities.find(Coin.class, 1).wallet;
+      meanwhile(wallet -> wallet.coins.get(0).amount = 0);
 
-          locked.run(() -> assertThat(early.coins).extracting("amount").containsExactly(0, 2));
-        });
+      locked.run(() -> assertThat(early.coins).extracting("amount").containsExactly(0, 2));
+    });
   }
 
   @ParameterizedTest
@@ -160,22 +156,20 @@ abstract class FreshEntitiesContract extends WithoutRivalContract {
       throws Exception {
     saveSecondWallet();
 
-    inRequest(
-        () -> {
-          entities.unwrap(Session.class).setFetchBatchSize(bySubselect ? 1 : 10);
-          entities.unwrap(Session.class).setSubselectFetchingEnabled(bySubselect);
-          all(Wallet.class);
-          Wallet first = entities.find(Coin.class, 1).wallet;
-          Wallet second = entities.find(Coin.class, 3).wallet;
-          meanwhile(() -> entities.find(Coin.class, 3).amount = 7);
+    inRequest(() -> {
+      entities.unwrap(Session.class).setFetchBatchSize(bySubselect ? 1 : 10);
+      entities.unwrap(Session.class).setSubselectFetchingEnabled(bySubselect);
+      all(Wallet.class);
+      Wallet first = entities.find(Coin.class, 1).wallet;
+      Wallet second = entities.find(Coin.class, 3).wallet;
+      meanwhile(() -> entities.find(Coin.class, 3).amount = 7);
 
-          locked.run(
-              () -> {
-                assertThat(first.coins).hasSize(2);
-                assertThat(Hibernate.isInitialized(second.coins)).isTrue();
-                assertThat(second.coins).extracting("amount").containsExactly(7);
-              });
-        });
+      locked.run(() -> {
+        assertThat(first.coins).hasSize(2);
+        assertThat(Hibernate.isInitialized(second.coins)).isTrue();
+        assertThat(second.coins).extracting("amount").containsExactly(7);
+      });
+    });
   }
 
   @ParameterizedTest
@@ -184,20 +178,18 @@ abstract class FreshEntitiesContract extends WithoutRivalContract {
       throws Exception {
     saveSecondWallet();
 
-    inRequest(
-        () -> {
-          entities.unwrap(Session.class).setFetchBatchSize(10);
-          all(Wallet.class);
-          Coin first = entities.getReference(Coin.class, 1);
-          Coin second = entities.getReference(Coin.class, 3);
-          meanwhile(() -> entities.find(Wallet.class, 2).balance = 5);
+    inRequest(() -> {
+      entities.unwrap(Session.class).setFetchBatchSize(10);
+      all(Wallet.class);
+      Coin first = entities.getReference(Coin.class, 1);
+      Coin second = entities.getReference(Coin.class, 3);
+      meanwhile(() -> entities.find(Wallet.class, 2).balance = 5);
 
-          locked.run(
-              () -> {
-                Hibernate.initialize(isLazy ? first : entities.find(Coin.class, 1));
-                assertThat(Hibernate.unproxy(second, Coin.class).wallet.balance).isEqualTo(5);
-              });
-        });
+      locked.run(() -> {
+        Hibernate.initialize(isLazy ? first : entities.find(Coin.class, 1));
+        assertThat(Hibernate.unproxy(second, Coin.class).wallet.balance).isEqualTo(5);
+      });
+    });
   }
 
   private void saveSecondWallet() {
@@ -212,252 +204,230 @@ abstract class FreshEntitiesContract extends WithoutRivalContract {
     String query = "SELECT new %s(w) FROM Wallet w".formatted(Model.Summary.class.getName());
     Runnable summarize = () -> entities.createQuery(query).getResultList();
 
-    inRequest(
-        () -> {
-          wallet();
-          locked.run(summarize);
-          meanwhile(wallet -> wallet.balance = 5);
+    inRequest(() -> {
+      wallet();
+      locked.run(summarize);
+      meanwhile(wallet -> wallet.balance = 5);
 
-          assertRefused("Wallet#1 has changed in [balance]", () -> locked.run(summarize));
-        });
+      assertRefused("Wallet#1 has changed in [balance]", () -> locked.run(summarize));
+    });
   }
 
   @Test
   void arguments_inAList_areLookedUp() throws Exception {
-    inRequest(
-        () -> {
-          List<Coin> early = all(Coin.class);
-          meanwhile(() -> all(Coin.class).forEach(coin -> coin.amount = 7));
+    inRequest(() -> {
+      List<Coin> early = all(Coin.class);
+      meanwhile(() -> all(Coin.class).forEach(coin -> coin.amount = 7));
 
-          locked.with(early, () -> assertThat(early).extracting("amount").containsOnly(7));
-        });
+      locked.with(early, () -> assertThat(early).extracting("amount").containsOnly(7));
+    });
   }
 
   @Test
   void argument_whoseRowTheMethodUpdatesByAQuery_isNotRefused() throws Exception {
-    inRequest(
-        () -> {
-          Wallet early = wallet();
-          meanwhile(wallet -> wallet.balance = 5);
-          locked.with(early, () -> jdbc.update("UPDATE wallet SET balance = ?", early.balance + 1));
-        });
+    inRequest(() -> {
+      Wallet early = wallet();
+      meanwhile(wallet -> wallet.balance = 5);
+      locked.with(early, () -> jdbc.update("UPDATE wallet SET balance = ?", early.balance + 1));
+    });
 
     assertThat(stored(Wallet::balance)).isEqualTo(6);
   }
 
   @Test
   void argument_whoseRowIsDeleted_isRefused() throws Exception {
-    inRequest(
-        () -> {
-          Person early = entities.find(Person.class, 2);
-          meanwhile(() -> jdbc.update("DELETE FROM person WHERE id = 2"));
+    inRequest(() -> {
+      Person early = entities.find(Person.class, 2);
+      meanwhile(() -> jdbc.update("DELETE FROM person WHERE id = 2"));
 
-          assertRefused("Person#2 has been deleted", () -> locked.with(early, () -> {}));
-        });
+      assertRefused("Person#2 has been deleted", () -> locked.with(early, () -> {}));
+    });
   }
 
   @ParameterizedTest
   @EnumSource
   void write_withoutALookup_ofAChangedRow_isRefused(Way way) throws Exception {
-    inRequest(
-        () -> {
-          Wallet early = wallet();
-          meanwhile(wallet -> wallet.balance = 5);
+    inRequest(() -> {
+      Wallet early = wallet();
+      meanwhile(wallet -> wallet.balance = 5);
 
-          assertRefused(
-              "Wallet#1 has changed in [balance]",
-              () -> controller.lock(way, () -> early.balance++));
-        });
+      assertRefused(
+          "Wallet#1 has changed in [balance]", () -> controller.lock(way, () -> early.balance++));
+    });
 
     assertThat(stored(Wallet::balance)).isEqualTo(5);
   }
 
   @Test
   void write_thatIsFlushedAfterTheRelease_ofAChangedRow_isRefused() throws Exception {
-    inRequest(
-        () -> {
-          Wallet early = wallet();
-          locked.withoutTransaction(
-              () -> {
-                transaction.execute(status -> wallet());
-                early.balance++;
-              });
-          Runnable work =
-              () -> {
-                jdbc.queryForList("SELECT id FROM wallet"); // Takes a snapshot on MariaDB.
-                meanwhile(wallet -> wallet.balance = 5);
-              };
+    inRequest(() -> {
+      Wallet early = wallet();
+      locked.withoutTransaction(() -> {
+        transaction.execute(status -> wallet());
+        early.balance++;
+      });
+      Runnable work =
+          () -> {
+            jdbc.queryForList("SELECT id FROM wallet"); // Takes a snapshot on MariaDB.
+            meanwhile(wallet -> wallet.balance = 5);
+          };
 
-          assertRefused(
-              "Wallet#1 has changed", () -> transaction.executeWithoutResult(status -> work.run()));
-        });
+      assertRefused(
+          "Wallet#1 has changed", () -> transaction.executeWithoutResult(status -> work.run()));
+    });
   }
 
   @ParameterizedTest
   @EnumSource
   void write_thatBeginsAfterTheRelease_isNotChecked(Way way) throws Exception {
-    inRequest(
-        () -> {
-          Wallet early = wallet();
-          controller.lock(way, () -> {});
-          meanwhile(wallet -> wallet.balance = 5);
-          transaction.executeWithoutResult(status -> wallet().note = "balance " + early.balance);
-        });
+    inRequest(() -> {
+      Wallet early = wallet();
+      controller.lock(way, () -> {});
+      meanwhile(wallet -> wallet.balance = 5);
+      transaction.executeWithoutResult(status -> wallet().note = "balance " + early.balance);
+    });
 
     assertThat(this.<String>stored(wallet -> wallet.note)).isEqualTo("balance 0");
   }
 
   @Test
   void lookup_afterOnePartOfAMultiLockIsReleased_isStillFresh() throws Exception {
-    inRequest(
-        () -> {
-          wallet();
-          meanwhile(wallet -> wallet.balance = 5);
-          try (Lease both = locks.multiLock(List.of("a", "wallet")).acquire()) {
-            both.parts().get(0).release();
+    inRequest(() -> {
+      wallet();
+      meanwhile(wallet -> wallet.balance = 5);
+      try (Lease both = locks.multiLock(List.of("a", "wallet")).acquire()) {
+        both.parts().get(0).release();
 
-            assertThat(wallet().balance).isEqualTo(5);
-          }
-        });
+        assertThat(wallet().balance).isEqualTo(5);
+      }
+    });
   }
 
   @Test
   void removal_withoutALookup_ofAChangedRow_isRefused() throws Exception {
-    inRequest(
-        () -> {
-          Person early = entities.find(Person.class, 2);
-          meanwhile(() -> entities.find(Person.class, 2).name = "new");
+    inRequest(() -> {
+      Person early = entities.find(Person.class, 2);
+      meanwhile(() -> entities.find(Person.class, 2).name = "new");
 
-          assertThatThrownBy(() -> locked.run(() -> entities.remove(early)))
-              .isInstanceOf(OptimisticLockException.class)
-              .hasMessageContaining("Person#2 has changed");
-        });
+      assertThatThrownBy(() -> locked.run(() -> entities.remove(early)))
+          .isInstanceOf(OptimisticLockException.class)
+          .hasMessageContaining("Person#2 has changed");
+    });
   }
 
   @Test
   void writes_withoutALookup_whoseLastRowHasChanged_areRefused() throws Exception {
-    inRequest(
-        () -> {
-          Wallet early = wallet();
-          List<Coin> coins = List.copyOf(early.coins);
-          meanwhile(() -> entities.find(Coin.class, 2).amount = 7);
-          Runnable change =
-              () -> {
-                early.balance++;
-                coins.forEach(coin -> coin.amount++);
-              };
+    inRequest(() -> {
+      Wallet early = wallet();
+      List<Coin> coins = List.copyOf(early.coins);
+      meanwhile(() -> entities.find(Coin.class, 2).amount = 7);
+      Runnable change =
+          () -> {
+            early.balance++;
+            coins.forEach(coin -> coin.amount++);
+          };
 
-          assertRefused("Coin#2 has changed in [amount]", () -> locked.run(change));
-        });
+      assertRefused("Coin#2 has changed in [amount]", () -> locked.run(change));
+    });
   }
 
   @Test
   void merge_thatRepeatsTheOutdatedValues_isRefused() throws Exception {
-    inRequest(
-        () -> {
-          Person again = new Person();
-          again.id = 2;
-          again.name = entities.find(Person.class, 2).name;
-          meanwhile(() -> jdbc.update("DELETE FROM person WHERE id = 2"));
+    inRequest(() -> {
+      Person again = new Person();
+      again.id = 2;
+      again.name = entities.find(Person.class, 2).name;
+      meanwhile(() -> jdbc.update("DELETE FROM person WHERE id = 2"));
 
-          assertThatThrownBy(() -> locked.run(() -> entities.merge(again)))
-              .isInstanceOf(OptimisticLockException.class)
-              .hasMessageContaining("Person#2 has been deleted");
-        });
+      assertThatThrownBy(() -> locked.run(() -> entities.merge(again)))
+          .isInstanceOf(OptimisticLockException.class)
+          .hasMessageContaining("Person#2 has been deleted");
+    });
   }
 
   @Test
   void merge_ofAnEarlierEntityThatIsSetToItsOutdatedValue_isRefused() throws Exception {
-    inRequest(
-        () -> {
-          Wallet early = wallet();
-          meanwhile(wallet -> wallet.balance = 5);
-          Runnable reset =
-              () -> {
-                early.balance = 0;
-                entities.merge(early);
-              };
+    inRequest(() -> {
+      Wallet early = wallet();
+      meanwhile(wallet -> wallet.balance = 5);
+      Runnable reset =
+          () -> {
+            early.balance = 0;
+            entities.merge(early);
+          };
 
-          assertThatThrownBy(() -> locked.run(reset))
-              .isInstanceOf(OptimisticLockException.class)
-              .hasMessageContaining("Wallet#1 has changed in [balance]");
-        });
+      assertThatThrownBy(() -> locked.run(reset))
+          .isInstanceOf(OptimisticLockException.class)
+          .hasMessageContaining("Wallet#1 has changed in [balance]");
+    });
   }
 
   @Test
   void streamOfResults_staysOpen() throws Exception {
-    inRequest(
-        () -> {
-          try (Stream<Coin> coins =
-              entities
-                  .createQuery("from " + Coin.class.getName() + " order by id", Coin.class)
-                  .getResultStream()) {
-            List<Integer> seen = new ArrayList<>();
-            coins.forEach(
-                coin ->
-                    locked.withoutTransaction(
-                        () -> seen.add(entities.find(Coin.class, coin.id).id)));
+    inRequest(() -> {
+      try (Stream<Coin> coins =
+          entities
+              .createQuery("from " + Coin.class.getName() + " order by id", Coin.class)
+              .getResultStream()) {
+        List<Integer> seen = new ArrayList<>();
+        coins.forEach(coin ->
+            locked.withoutTransaction(() -> seen.add(entities.find(Coin.class, coin.id).id)));
 
-            assertThat(seen).containsExactly(1, 2);
-          }
-        });
+        assertThat(seen).containsExactly(1, 2);
+      }
+    });
   }
 
   @Test
   void changedRow_isNotWrittenBack() throws Exception {
-    inRequest(
-        () -> {
-          wallet();
-          meanwhile(wallet -> wallet.balance = 3);
-          locked.run(this::wallet);
+    inRequest(() -> {
+      wallet();
+      meanwhile(wallet -> wallet.balance = 3);
+      locked.run(this::wallet);
 
-          assertThat(statementsOf(() -> transaction.executeWithoutResult(status -> {}))).isZero();
-        });
+      assertThat(statementsOf(() -> transaction.executeWithoutResult(status -> {}))).isZero();
+    });
   }
 
   @Test
   void changedRow_updatesFormulasAndDerivedValues() throws Exception {
-    inRequest(
-        () -> {
-          Wallet early = wallet();
-          meanwhile(wallet -> wallet.balance = 5);
-          locked.run(this::wallet);
+    inRequest(() -> {
+      Wallet early = wallet();
+      meanwhile(wallet -> wallet.balance = 5);
+      locked.run(this::wallet);
 
-          assertThat(List.of(early.doubled, early.balanceAtLoad)).containsExactly(10, 5);
-        });
+      assertThat(List.of(early.doubled, early.balanceAtLoad)).containsExactly(10, 5);
+    });
   }
 
   @Test
   void changedRow_behindALoadedProxy_isSeen() throws Exception {
-    inRequest(
-        () -> {
-          Wallet proxy = entities.getReference(Wallet.class, 1);
-          assertThat(proxy.balance()).isZero();
-          meanwhile(wallet -> wallet.balance = 5);
+    inRequest(() -> {
+      Wallet proxy = entities.getReference(Wallet.class, 1);
+      assertThat(proxy.balance()).isZero();
+      meanwhile(wallet -> wallet.balance = 5);
 
-          locked.with(proxy, () -> assertThat(proxy.balance()).isEqualTo(5));
-        });
+      locked.with(proxy, () -> assertThat(proxy.balance()).isEqualTo(5));
+    });
   }
 
   @Test
   void changedRow_ofAReadOnlyEntity_isLeftAlone() throws Exception {
-    inRequest(
-        () -> {
-          entities.unwrap(Session.class).setReadOnly(wallet(), true);
-          meanwhile(wallet -> wallet.balance = 5);
+    inRequest(() -> {
+      entities.unwrap(Session.class).setReadOnly(wallet(), true);
+      meanwhile(wallet -> wallet.balance = 5);
 
-          locked.run(() -> assertThat(wallet().balance).isZero());
-        });
+      locked.run(() -> assertThat(wallet().balance).isZero());
+    });
   }
 
   @Test
   void changedRow_thatTheRequestHasWrittenBefore_isSeen() throws Exception {
-    inRequest(
-        () -> {
-          locked.run(() -> wallet().balance++);
-          meanwhile(wallet -> wallet.balance++);
-          locked.run(() -> wallet().balance++);
-        });
+    inRequest(() -> {
+      locked.run(() -> wallet().balance++);
+      meanwhile(wallet -> wallet.balance++);
+      locked.run(() -> wallet().balance++);
+    });
 
     assertThat(stored(Wallet::balance)).isEqualTo(3);
   }
@@ -468,33 +438,31 @@ abstract class FreshEntitiesContract extends WithoutRivalContract {
     savings.id = 2;
     save(savings);
 
-    inRequest(
-        () -> {
-          Savings early = (Savings) entities.find(Wallet.class, 2);
-          wallet();
-          meanwhile(() -> entities.find(Savings.class, 2).interest = 3);
+    inRequest(() -> {
+      Savings early = (Savings) entities.find(Wallet.class, 2);
+      wallet();
+      meanwhile(() -> entities.find(Savings.class, 2).interest = 3);
 
-          locked.run(() -> all(Wallet.class));
+      locked.run(() -> all(Wallet.class));
 
-          assertThat(early.interest).isEqualTo(3);
-        });
+      assertThat(early.interest).isEqualTo(3);
+    });
   }
 
   @Test
   void changedRows_withCompositeIds_areSeen() throws Exception {
     saveSharesAndSeats();
 
-    inRequest(
-        () -> {
-          List<Share> shares = all(Share.class);
-          List<Seat> seats = all(Seat.class);
-          meanwhile(() -> all(Share.class).forEach(share -> share.amount = 3));
-          meanwhile(() -> all(Seat.class).forEach(seat -> seat.price = 4));
-          locked.run(() -> List.of(Share.class, Seat.class).forEach(this::all));
+    inRequest(() -> {
+      List<Share> shares = all(Share.class);
+      List<Seat> seats = all(Seat.class);
+      meanwhile(() -> all(Share.class).forEach(share -> share.amount = 3));
+      meanwhile(() -> all(Seat.class).forEach(seat -> seat.price = 4));
+      locked.run(() -> List.of(Share.class, Seat.class).forEach(this::all));
 
-          assertThat(shares).extracting("amount").containsExactly(3, 3);
-          assertThat(seats).extracting("price").containsExactly(4, 4);
-        });
+      assertThat(shares).extracting("amount").containsExactly(3, 3);
+      assertThat(seats).extracting("price").containsExactly(4, 4);
+    });
   }
 
   @Test
@@ -502,65 +470,58 @@ abstract class FreshEntitiesContract extends WithoutRivalContract {
     saveSharesAndSeats();
     save(new Document());
 
-    inRequest(
-        () -> {
-          Document early = entities.find(Document.class, 0);
-          meanwhile(
-              () -> {
-                entities.find(Document.class, 0).share = all(Share.class).get(0);
-                entities.find(Document.class, 0).seat = all(Seat.class).get(0);
-              });
-          locked.with(early, () -> {});
+    inRequest(() -> {
+      Document early = entities.find(Document.class, 0);
+      meanwhile(() -> {
+        entities.find(Document.class, 0).share = all(Share.class).get(0);
+        entities.find(Document.class, 0).seat = all(Seat.class).get(0);
+      });
+      locked.with(early, () -> {});
 
-          assertThat(List.of(early.share, early.share.id.person, early.seat))
-              .allMatch(entities::contains);
-        });
+      assertThat(List.of(early.share, early.share.id.person, early.seat))
+          .allMatch(entities::contains);
+    });
   }
 
   @Test
   void changedLazyAssociation_isLoadedByTheView() throws Exception {
-    inRequest(
-        () -> {
-          Wallet early = wallet();
-          meanwhile(wallet -> wallet.holder = entities.find(Person.class, 2));
-          locked.run(this::wallet);
+    inRequest(() -> {
+      Wallet early = wallet();
+      meanwhile(wallet -> wallet.holder = entities.find(Person.class, 2));
+      locked.run(this::wallet);
 
-          assertThat(early.holder.name()).isEqualTo("person 2");
-        });
+      assertThat(early.holder.name()).isEqualTo("person 2");
+    });
   }
 
   @Test
   void newRow_onTheOtherSideOfAOneToOne_isSeen() throws Exception {
-    inRequest(
-        () -> {
-          Wallet early = wallet();
-          meanwhile(
-              wallet -> {
-                Card card = new Card();
-                card.wallet = wallet;
-                entities.persist(card);
-              });
+    inRequest(() -> {
+      Wallet early = wallet();
+      meanwhile(wallet -> {
+        Card card = new Card();
+        card.wallet = wallet;
+        entities.persist(card);
+      });
 
-          locked.run(() -> assertThat(wallet().card.wallet).isSameAs(early));
-        });
+      locked.run(() -> assertThat(wallet().card.wallet).isSameAs(early));
+    });
   }
 
   @Test
   void changedEmbeddable_isSeenWithItsAssociationAndCollection() throws Exception {
     meanwhile(wallet -> wallet.address = address("Bonn"));
 
-    inRequest(
-        () -> {
-          assertThat(wallet().address.city).isEqualTo("Bonn");
-          meanwhile(
-              wallet -> {
-                wallet.address.city = "Rome";
-                wallet.address.landlord = entities.find(Person.class, 2);
-                wallet.address.bells.add("back");
-              });
-          locked.run(() -> wallet().address.bells.add(wallet().address.landlord.name()));
-          assertThat(wallet().address.city).isEqualTo("Rome");
-        });
+    inRequest(() -> {
+      assertThat(wallet().address.city).isEqualTo("Bonn");
+      meanwhile(wallet -> {
+        wallet.address.city = "Rome";
+        wallet.address.landlord = entities.find(Person.class, 2);
+        wallet.address.bells.add("back");
+      });
+      locked.run(() -> wallet().address.bells.add(wallet().address.landlord.name()));
+      assertThat(wallet().address.city).isEqualTo("Rome");
+    });
 
     assertThat(this.<Set<String>>stored(wallet -> Set.copyOf(wallet.address.bells)))
         .containsExactlyInAnyOrder("front", "back", "person 2");
@@ -570,45 +531,41 @@ abstract class FreshEntitiesContract extends WithoutRivalContract {
   void changedEmbeddable_whoseFormerObjectIsChanged_isRefused() throws Exception {
     meanwhile(wallet -> wallet.address = address("Bonn"));
 
-    inRequest(
-        () -> {
-          Address early = wallet().address;
-          meanwhile(wallet -> wallet.address.city = "Rome");
-          Runnable work =
-              () -> {
-                wallet();
-                early.city += " Nord";
-              };
+    inRequest(() -> {
+      Address early = wallet().address;
+      meanwhile(wallet -> wallet.address.city = "Rome");
+      Runnable work =
+          () -> {
+            wallet();
+            early.city += " Nord";
+          };
 
-          assertRefused("Wallet#1 was changed after a lookup", () -> locked.run(work));
-          locked.run(() -> wallet().balance++);
-        });
+      assertRefused("Wallet#1 was changed after a lookup", () -> locked.run(work));
+      locked.run(() -> wallet().balance++);
+    });
   }
 
   @Test
   void changedHashCode_ofAnElementOfASet_isRefused() throws Exception {
     meanwhile(wallet -> addStamp(wallet, null));
 
-    inRequest(
-        () -> {
-          assertThat(wallet().stamps).hasSize(1);
-          meanwhile(
-              () -> entities.find(Stamp.class, 0).made = Instant.ofEpochSecond(1_700_000_000));
+    inRequest(() -> {
+      assertThat(wallet().stamps).hasSize(1);
+      meanwhile(() -> entities.find(Stamp.class, 0).made = Instant.ofEpochSecond(1_700_000_000));
 
-          assertRefused("Wallet.stamps no longer finds it", () -> locked.run(this::wallet));
-        });
+      assertRefused("Wallet.stamps no longer finds it", () -> locked.run(this::wallet));
+    });
   }
 
   @Test
   void changedValue_withoutEquals_isSeen() throws Exception {
     meanwhile(wallet -> wallet.credit = new Limit(1));
 
-    inRequest(
-        () -> {
-          wallet();
-          meanwhile(wallet -> wallet.credit.amount++);
-          locked.run(() -> wallet().credit.amount++);
-        });
+    inRequest(() -> {
+      wallet();
+      meanwhile(wallet -> wallet.credit.amount++);
+      locked.run(() -> wallet().credit.amount++);
+    });
 
     assertThat(this.<Integer>stored(wallet -> wallet.credit.amount)).isEqualTo(3);
   }
@@ -621,17 +578,15 @@ abstract class FreshEntitiesContract extends WithoutRivalContract {
     save(document);
     Blob longer = new SerialBlob(new byte[2]);
 
-    inRequest(
-        () -> {
-          Document early = transaction.execute(status -> entities.find(Document.class, 0));
-          meanwhile(
-              () -> {
-                entities.find(Document.class, 0).text = "new";
-                entities.find(Document.class, 0).scan = longer;
-              });
+    inRequest(() -> {
+      Document early = transaction.execute(status -> entities.find(Document.class, 0));
+      meanwhile(() -> {
+        entities.find(Document.class, 0).text = "new";
+        entities.find(Document.class, 0).scan = longer;
+      });
 
-          locked.with(early, () -> assertThat(early.text + lengthOf(early.scan)).isEqualTo("new2"));
-        });
+      locked.with(early, () -> assertThat(early.text + lengthOf(early.scan)).isEqualTo("new2"));
+    });
   }
 
   @ParameterizedTest
@@ -640,19 +595,18 @@ abstract class FreshEntitiesContract extends WithoutRivalContract {
       throws Exception {
     meanwhile(wallet -> List.of("a", "b").forEach(step -> addToCollections(wallet, step)));
 
-    inRequest(
-        () -> {
-          Wallet early = wallet();
-          List.of(early.coins, early.tags, early.rates, early.steps, early.users)
-              .forEach(Hibernate::initialize);
-          String before =
-              List.of(early.coins, early.tags, early.rates, early.steps, early.users).toString();
-          meanwhile(change);
+    inRequest(() -> {
+      Wallet early = wallet();
+      List.of(early.coins, early.tags, early.rates, early.steps, early.users)
+          .forEach(Hibernate::initialize);
+      String before =
+          List.of(early.coins, early.tags, early.rates, early.steps, early.users).toString();
+      meanwhile(change);
 
-          assertRefused("#1 has other rows", () -> locked.withoutTransaction(this::wallet));
-          assertThat(List.of(early.coins, early.tags, early.rates, early.steps, early.users))
-              .hasToString(before);
-        });
+      assertRefused("#1 has other rows", () -> locked.withoutTransaction(this::wallet));
+      assertThat(List.of(early.coins, early.tags, early.rates, early.steps, early.users))
+          .hasToString(before);
+    });
   }
 
   static Stream<Named<Consumer<Wallet>>> changesOfCollections() {
@@ -667,46 +621,42 @@ abstract class FreshEntitiesContract extends WithoutRivalContract {
 
   @Test
   void newChild_thatTheRequestHasLoadedAfterItsParentsCollection_isRefused() throws Exception {
-    inRequest(
-        () -> {
-          assertThat(wallet().coins).hasSize(2);
-          meanwhile(wallet -> addCoin(wallet, 3));
-          assertThat(all(Coin.class)).hasSize(3);
+    inRequest(() -> {
+      assertThat(wallet().coins).hasSize(2);
+      meanwhile(wallet -> addCoin(wallet, 3));
+      assertThat(all(Coin.class)).hasSize(3);
 
-          assertRefused("Wallet.coins#1", () -> locked.run(this::wallet));
-        });
+      assertRefused("Wallet.coins#1", () -> locked.run(this::wallet));
+    });
   }
 
   @Test
   void changedBag_withTheSameDistinctElements_isRefused() throws Exception {
     meanwhile(wallet -> wallet.labels.addAll(List.of("a", "a", "b")));
 
-    inRequest(
-        () -> {
-          Hibernate.initialize(wallet().labels);
-          meanwhile(wallet -> wallet.labels.set(wallet.labels.indexOf("a"), "b"));
+    inRequest(() -> {
+      Hibernate.initialize(wallet().labels);
+      meanwhile(wallet -> wallet.labels.set(wallet.labels.indexOf("a"), "b"));
 
-          assertRefused("Wallet.labels#1", () -> locked.run(this::wallet));
-        });
+      assertRefused("Wallet.labels#1", () -> locked.run(this::wallet));
+    });
   }
 
   @Test
   void changedCollections_thatAreLoadedUnderTheLock_keepBothHoldersChanges() throws Exception {
     meanwhile(wallet -> addToCollections(wallet, "a"));
 
-    inRequest(
-        () -> {
-          Wallet early = wallet();
-          meanwhile(wallet -> addToCollections(wallet, "b"));
-          locked.run(() -> addToCollections(early, "c"));
-        });
+    inRequest(() -> {
+      Wallet early = wallet();
+      meanwhile(wallet -> addToCollections(wallet, "b"));
+      locked.run(() -> addToCollections(early, "c"));
+    });
 
-    meanwhile(
-        wallet -> {
-          assertThat(wallet.tags).containsOnly("a1", "b2", "c3");
-          assertThat(wallet.rates).isEqualTo(Map.of("sum", 3));
-          assertThat(wallet.steps).containsExactly("a", "b", "c");
-        });
+    meanwhile(wallet -> {
+      assertThat(wallet.tags).containsOnly("a1", "b2", "c3");
+      assertThat(wallet.rates).isEqualTo(Map.of("sum", 3));
+      assertThat(wallet.steps).containsExactly("a", "b", "c");
+    });
   }
 
   private static void addToCollections(Wallet wallet, String step) {
@@ -720,159 +670,146 @@ abstract class FreshEntitiesContract extends WithoutRivalContract {
   void changedSortedSetOrIdBag_isRefused(boolean isSet) throws Exception {
     save(new Document());
 
-    inRequest(
-        () -> {
-          Function<Document, Collection<String>> names =
-              document -> isSet ? document.authors : document.remarks;
-          Consumer<String> sign = name -> names.apply(entities.find(Document.class, 0)).add(name);
-          transaction.executeWithoutResult(status -> sign.accept("a"));
-          locked.run(() -> sign.accept("b"));
-          meanwhile(() -> sign.accept("c"));
+    inRequest(() -> {
+      Function<Document, Collection<String>> names =
+          document -> isSet ? document.authors : document.remarks;
+      Consumer<String> sign = name -> names.apply(entities.find(Document.class, 0)).add(name);
+      transaction.executeWithoutResult(status -> sign.accept("a"));
+      locked.run(() -> sign.accept("b"));
+      meanwhile(() -> sign.accept("c"));
 
-          assertRefused("#0 has other rows", () -> locked.run(() -> sign.accept("d")));
-        });
+      assertRefused("#0 has other rows", () -> locked.run(() -> sign.accept("d")));
+    });
   }
 
   @Test
   void write_withoutALookup_ofAChangedCollection_isRefused() throws Exception {
-    inRequest(
-        () -> {
-          Wallet early = wallet();
-          assertThat(early.steps).isEmpty();
-          meanwhile(wallet -> wallet.steps.add("other"));
+    inRequest(() -> {
+      Wallet early = wallet();
+      assertThat(early.steps).isEmpty();
+      meanwhile(wallet -> wallet.steps.add("other"));
 
-          assertRefused("Wallet.steps#1", () -> locked.run(() -> early.steps.add("mine")));
-        });
+      assertRefused("Wallet.steps#1", () -> locked.run(() -> early.steps.add("mine")));
+    });
   }
 
   @Test
   void changedOrder_ofAnOrderedCollection_isRefused() throws Exception {
-    inRequest(
-        () -> {
-          assertThat(wallet().coins).hasSize(2);
-          meanwhile(wallet -> wallet.coins.get(0).amount = 9);
+    inRequest(() -> {
+      assertThat(wallet().coins).hasSize(2);
+      meanwhile(wallet -> wallet.coins.get(0).amount = 9);
 
-          assertRefused("Wallet.coins#1 has another order", () -> locked.run(this::wallet));
-        });
+      assertRefused("Wallet.coins#1 has another order", () -> locked.run(this::wallet));
+    });
   }
 
   @Test
   void changedCollection_duringALoopOverIt_letsTheLoopFinish() throws Exception {
     List<Integer> visited = new ArrayList<>();
 
-    inRequest(
-        () -> {
-          for (Coin coin : wallet().coins) {
-            meanwhile(wallet -> addCoin(wallet, 10 + coin.id));
-            locked.run(() -> visited.add(entities.find(Coin.class, coin.id).id));
-          }
-        });
+    inRequest(() -> {
+      for (Coin coin : wallet().coins) {
+        meanwhile(wallet -> addCoin(wallet, 10 + coin.id));
+        locked.run(() -> visited.add(entities.find(Coin.class, coin.id).id));
+      }
+    });
 
     assertThat(visited).containsExactly(1, 2);
   }
 
   @Test
   void filteredCollection_staysFiltered() throws Exception {
-    inRequest(
-        () -> {
-          entities.unwrap(Session.class).enableFilter("above").setParameter("least", 1);
-          assertThat(wallet().coins).hasSize(1);
+    inRequest(() -> {
+      entities.unwrap(Session.class).enableFilter("above").setParameter("least", 1);
+      assertThat(wallet().coins).hasSize(1);
 
-          locked.run(() -> assertThat(wallet().coins).extracting("id").containsExactly(2));
-        });
+      locked.run(() -> assertThat(wallet().coins).extracting("id").containsExactly(2));
+    });
   }
 
   @Test
   void deletedRow_isNotFound() throws Exception {
-    inRequest(
-        () -> {
-          assertThat(wallet().coins).hasSize(2);
-          meanwhile(wallet -> entities.remove(wallet));
+    inRequest(() -> {
+      assertThat(wallet().coins).hasSize(2);
+      meanwhile(wallet -> entities.remove(wallet));
 
-          locked.run(() -> assertThat(wallet()).isNull());
-        });
+      locked.run(() -> assertThat(wallet()).isNull());
+    });
   }
 
   @Test
   void deletedRow_whoseEntityIsChangedUnderTheLock_failsTheCommit() throws Exception {
-    inRequest(
-        () -> {
-          Wallet early = wallet();
-          meanwhile(wallet -> entities.remove(wallet));
+    inRequest(() -> {
+      Wallet early = wallet();
+      meanwhile(wallet -> entities.remove(wallet));
 
-          assertRefused("Wallet#1 has been deleted", () -> locked.run(() -> early.balance++));
-          locked.run(() -> entities.find(Person.class, 2).name = "after the failure");
-        });
+      assertRefused("Wallet#1 has been deleted", () -> locked.run(() -> early.balance++));
+      locked.run(() -> entities.find(Person.class, 2).name = "after the failure");
+    });
   }
 
   @Test
   void deletedRow_whoseEntityIsChangedInARolledBackTransaction_failsNoLaterCommit()
       throws Exception {
-    inRequest(
-        () -> {
-          Wallet early = wallet();
-          meanwhile(wallet -> entities.remove(wallet));
-          Runnable failing =
-              () -> {
-                early.balance++;
-                throw new ArithmeticException();
-              };
-          assertThatThrownBy(() -> locked.run(failing)).isInstanceOf(ArithmeticException.class);
+    inRequest(() -> {
+      Wallet early = wallet();
+      meanwhile(wallet -> entities.remove(wallet));
+      Runnable failing =
+          () -> {
+            early.balance++;
+            throw new ArithmeticException();
+          };
+      assertThatThrownBy(() -> locked.run(failing)).isInstanceOf(ArithmeticException.class);
 
-          locked.run(() -> entities.find(Person.class, 2).name = "later");
-        });
+      locked.run(() -> entities.find(Person.class, 2).name = "later");
+    });
 
     assertThat(entities.find(Person.class, 2).name).isEqualTo("later");
   }
 
   @Test
   void deletedRow_withACascade_leavesTheOtherEntityManaged() throws Exception {
-    inRequest(
-        () -> {
-          Wallet early = entities.find(Coin.class, 1).wallet;
-          meanwhile(wallet -> wallet.coins.remove(0));
-          locked.run(() -> early.balance += entities.find(Coin.class, 1) == null ? 1 : 0);
-        });
+    inRequest(() -> {
+      Wallet early = entities.find(Coin.class, 1).wallet;
+      meanwhile(wallet -> wallet.coins.remove(0));
+      locked.run(() -> early.balance += entities.find(Coin.class, 1) == null ? 1 : 0);
+    });
 
     assertThat(stored(Wallet::balance)).isOne();
   }
 
   @Test
   void rowThatAnotherHolderHasHidden_isNotFound() throws Exception {
-    inRequest(
-        () -> {
-          entities.find(Person.class, 2);
-          meanwhile(() -> entities.find(Person.class, 2).hidden = 1);
+    inRequest(() -> {
+      entities.find(Person.class, 2);
+      meanwhile(() -> entities.find(Person.class, 2).hidden = 1);
 
-          locked.run(() -> assertThat(entities.find(Person.class, 2)).isNull());
-        });
+      locked.run(() -> assertThat(entities.find(Person.class, 2)).isNull());
+    });
   }
 
   @Test
   void rowThatAnotherHolderHasRemovedByAnUpdate_isNotFound() throws Exception {
     save(new Voucher());
 
-    inRequest(
-        () -> {
-          entities.find(Voucher.class, 0);
-          meanwhile(() -> entities.remove(entities.find(Voucher.class, 0)));
+    inRequest(() -> {
+      entities.find(Voucher.class, 0);
+      meanwhile(() -> entities.remove(entities.find(Voucher.class, 0)));
 
-          locked.run(
-              () -> {
-                assertThat(entities.find(Voucher.class, 0)).isNull();
-                assertThat(entities.find(Voucher.class, 0)).as("the second time").isNull();
-              });
-        });
+      locked.run(() -> {
+        assertThat(entities.find(Voucher.class, 0)).isNull();
+        assertThat(entities.find(Voucher.class, 0)).as("the second time").isNull();
+      });
+    });
   }
 
   @Test
   void rowThatTheRequestHasHidden_staysManaged() throws Exception {
-    inRequest(
-        () -> {
-          Person person = entities.find(Person.class, 2);
-          locked.run(() -> person.hidden = 1);
-          locked.run(() -> entities.find(Person.class, 2).hidden = 0);
-        });
+    inRequest(() -> {
+      Person person = entities.find(Person.class, 2);
+      locked.run(() -> person.hidden = 1);
+      locked.run(() -> entities.find(Person.class, 2).hidden = 0);
+    });
 
     assertThat(entities.find(Person.class, 2)).isNotNull();
   }
@@ -881,29 +818,26 @@ abstract class FreshEntitiesContract extends WithoutRivalContract {
   void versionedEntity_keepsItsConflict() throws Exception {
     save(new Purse());
 
-    inRequest(
-        () -> {
-          Purse early = entities.find(Purse.class, 0);
-          assertThat(early.coins).isEmpty();
-          meanwhile(() -> entities.find(Purse.class, 0).balance++);
+    inRequest(() -> {
+      Purse early = entities.find(Purse.class, 0);
+      assertThat(early.coins).isEmpty();
+      meanwhile(() -> entities.find(Purse.class, 0).balance++);
 
-          assertThatThrownBy(() -> locked.run(() -> entities.find(Purse.class, 0).balance++))
-              .isInstanceOf(OptimisticLockingFailureException.class);
-        });
+      assertThatThrownBy(() -> locked.run(() -> entities.find(Purse.class, 0).balance++))
+          .isInstanceOf(OptimisticLockingFailureException.class);
+    });
   }
 
   @Test
   void versionedEntity_whoseRowHasChangedWithoutItsVersion_isNotWritten() throws Exception {
     save(new Purse());
 
-    inRequest(
-        () -> {
-          Purse early = entities.find(Purse.class, 0);
-          meanwhile(() -> jdbc.update("UPDATE purse SET balance = 5"));
+    inRequest(() -> {
+      Purse early = entities.find(Purse.class, 0);
+      meanwhile(() -> jdbc.update("UPDATE purse SET balance = 5"));
 
-          assertRefused(
-              "Purse#0 has changed in [balance]", () -> locked.run(() -> early.balance++));
-        });
+      assertRefused("Purse#0 has changed in [balance]", () -> locked.run(() -> early.balance++));
+    });
   }
 
   @Test
@@ -911,51 +845,47 @@ abstract class FreshEntitiesContract extends WithoutRivalContract {
       throws Exception {
     save(new Purse());
 
-    inRequest(
-        () -> {
-          Purse early = entities.find(Purse.class, 0);
-          assertThat(early.coins).isEmpty();
-          meanwhile(() -> entities.find(Coin.class, 1).purse = entities.find(Purse.class, 0));
+    inRequest(() -> {
+      Purse early = entities.find(Purse.class, 0);
+      assertThat(early.coins).isEmpty();
+      meanwhile(() -> entities.find(Coin.class, 1).purse = entities.find(Purse.class, 0));
 
-          assertRefused("Purse.coins#0", () -> locked.with(early, () -> {}));
-        });
+      assertRefused("Purse.coins#0", () -> locked.with(early, () -> {}));
+    });
   }
 
   @Test
   void elementOfAVersionedEntity_withoutAVersion_isSeen() throws Exception {
-    inRequest(
-        () -> {
-          Purse purse = savePurseWithReceipt();
-          meanwhile(() -> entities.find(Receipt.class, 0).amount = 5);
+    inRequest(() -> {
+      Purse purse = savePurseWithReceipt();
+      meanwhile(() -> entities.find(Receipt.class, 0).amount = 5);
 
-          locked.with(purse, () -> assertThat(purse.receipts.get(0).amount).isEqualTo(5));
-        });
+      locked.with(purse, () -> assertThat(purse.receipts.get(0).amount).isEqualTo(5));
+    });
   }
 
   @Test
   void lazyData_staysLazyAndIsLoadedByTheView() throws Exception {
-    inRequest(
-        () -> {
-          Wallet early = wallet();
-          meanwhile(wallet -> wallet.balance++);
-          locked.run(this::wallet);
+    inRequest(() -> {
+      Wallet early = wallet();
+      meanwhile(wallet -> wallet.balance++);
+      locked.run(this::wallet);
 
-          assertThat(List.of(early.holder, early.coins)).noneMatch(Hibernate::isInitialized);
-          assertThat(early.holder.name()).isEqualTo("person 1");
-          assertThat(early.coins).hasSize(2);
-        });
+      assertThat(List.of(early.holder, early.coins)).noneMatch(Hibernate::isInitialized);
+      assertThat(early.holder.name()).isEqualTo("person 1");
+      assertThat(early.coins).hasSize(2);
+    });
   }
 
   @Test
   void unsavedChanges_toUnchangedRows_areSavedByTheLockedMethod() throws Exception {
     meanwhile(wallet -> wallet.credit = new Limit(1));
 
-    inRequest(
-        () -> {
-          wallet().note = "mine";
-          wallet().tags.add("mine");
-          locked.run(this::wallet);
-        });
+    inRequest(() -> {
+      wallet().note = "mine";
+      wallet().tags.add("mine");
+      locked.run(this::wallet);
+    });
 
     assertThat(this.<String>stored(wallet -> wallet.note + wallet.tags)).isEqualTo("mine[mine]");
   }
@@ -967,58 +897,53 @@ abstract class FreshEntitiesContract extends WithoutRivalContract {
     document.scan = new SerialBlob(new byte[1]);
     save(document);
 
-    inRequest(
-        () -> {
-          Supplier<Document> find =
-              () -> transaction.execute(status -> entities.find(Document.class, 0));
-          Document early = find.get();
-          assertRefused(
-              "Document#0 has changed in [scan]", () -> locked.run(() -> early.title = "lost"));
+    inRequest(() -> {
+      Supplier<Document> find =
+          () -> transaction.execute(status -> entities.find(Document.class, 0));
+      Document early = find.get();
+      assertRefused(
+          "Document#0 has changed in [scan]", () -> locked.run(() -> early.title = "lost"));
 
-          Document argument = find.get();
-          locked.with(argument, () -> argument.title = "mine");
-        });
+      Document argument = find.get();
+      locked.with(argument, () -> argument.title = "mine");
+    });
 
     assertThat(jdbc.queryForObject("SELECT title FROM document", String.class)).isEqualTo("mine");
   }
 
   @Test
   void unsavedChange_isNotSavedByALookup() throws Exception {
-    inRequest(
-        () -> {
-          wallet().note = "only for the view";
-          locked.withoutTransaction(this::wallet);
-        });
+    inRequest(() -> {
+      wallet().note = "only for the view";
+      locked.withoutTransaction(this::wallet);
+    });
 
     assertThat(this.<String>stored(wallet -> wallet.note)).isNull();
   }
 
   @Test
   void unsavedChange_ofAnElement_survivesTheUpdateOfItsOwner() throws Exception {
-    inRequest(
-        () -> {
-          wallet().coins.get(0).amount = 7;
-          meanwhile(wallet -> wallet.balance++);
-          locked.run(this::wallet);
-        });
+    inRequest(() -> {
+      wallet().coins.get(0).amount = 7;
+      meanwhile(wallet -> wallet.balance++);
+      locked.run(this::wallet);
+    });
 
     assertThat(entities.find(Coin.class, 1).amount).isEqualTo(7);
   }
 
   @Test
   void unsavedChange_afterTheDatabaseHasRoundedAndComputedValues_isSaved() throws Exception {
-    inRequest(
-        () -> {
-          transaction.executeWithoutResult(
-              status -> {
-                wallet().changed = Instant.ofEpochSecond(1_700_000_000, 123_456_789);
-                wallet().fee = new BigDecimal("11.8881");
-                wallet().times.add(wallet().changed);
-                wallet().balance = 3;
-              });
-          wallet().note = "mine";
-          locked.run(this::wallet);
-        });
+    inRequest(() -> {
+      transaction.executeWithoutResult(status -> {
+        wallet().changed = Instant.ofEpochSecond(1_700_000_000, 123_456_789);
+        wallet().fee = new BigDecimal("11.8881");
+        wallet().times.add(wallet().changed);
+        wallet().balance = 3;
+      });
+      wallet().note = "mine";
+      locked.run(this::wallet);
+    });
 
     assertThat(this.<String>stored(wallet -> wallet.note)).isEqualTo("mine");
   }
@@ -1026,15 +951,13 @@ abstract class FreshEntitiesContract extends WithoutRivalContract {
   @ParameterizedTest
   @EnumSource
   void unsavedChange_toAChangedRow_refusesTheCallAndReleasesTheLock(Way way) throws Exception {
-    inRequest(
-        () -> {
-          wallet().note = "mine";
-          meanwhile(wallet -> wallet.balance++);
+    inRequest(() -> {
+      wallet().note = "mine";
+      meanwhile(wallet -> wallet.balance++);
 
-          assertRefused(
-              "Wallet#1 has an unsaved change",
-              () -> controller.lock(way, () -> wallet().balance++));
-        });
+      assertRefused(
+          "Wallet#1 has an unsaved change", () -> controller.lock(way, () -> wallet().balance++));
+    });
 
     assertThat(locks.admin().localLeases()).isEmpty();
     assertThat(stored(Wallet::balance)).isOne();
@@ -1044,46 +967,42 @@ abstract class FreshEntitiesContract extends WithoutRivalContract {
   void unsavedChange_toARowThatHasChangedByACent_refusesTheCall() throws Exception {
     meanwhile(wallet -> wallet.fee = new BigDecimal("11.89"));
 
-    inRequest(
-        () -> {
-          wallet().note = "mine";
-          meanwhile(wallet -> wallet.fee = new BigDecimal("11.90"));
+    inRequest(() -> {
+      wallet().note = "mine";
+      meanwhile(wallet -> wallet.fee = new BigDecimal("11.90"));
 
-          assertRefused("Wallet#1 has changed in [fee]", () -> locked.run(() -> {}));
-        });
+      assertRefused("Wallet#1 has changed in [fee]", () -> locked.run(() -> {}));
+    });
   }
 
   @Test
   void unsavedChange_toADeletedRow_refusesTheCall() throws Exception {
-    inRequest(
-        () -> {
-          wallet().note = "mine";
-          meanwhile(wallet -> entities.remove(wallet));
+    inRequest(() -> {
+      wallet().note = "mine";
+      meanwhile(wallet -> entities.remove(wallet));
 
-          assertRefused("Wallet#1 has been deleted", () -> locked.run(() -> {}));
-        });
+      assertRefused("Wallet#1 has been deleted", () -> locked.run(() -> {}));
+    });
   }
 
   @Test
   void unsavedChange_toAChangedCollection_refusesTheCall() throws Exception {
-    inRequest(
-        () -> {
-          wallet().tags.add("mine");
-          meanwhile(wallet -> wallet.tags.add("other"));
+    inRequest(() -> {
+      wallet().tags.add("mine");
+      meanwhile(wallet -> wallet.tags.add("other"));
 
-          assertRefused("Wallet.tags#1", () -> locked.run(() -> {}));
-        });
+      assertRefused("Wallet.tags#1", () -> locked.run(() -> {}));
+    });
   }
 
   @Test
   void unsavedReplacement_ofAChangedCollection_refusesTheCall() throws Exception {
-    inRequest(
-        () -> {
-          wallet().steps = new ArrayList<>(wallet().steps);
-          meanwhile(wallet -> wallet.steps.add("other"));
+    inRequest(() -> {
+      wallet().steps = new ArrayList<>(wallet().steps);
+      meanwhile(wallet -> wallet.steps.add("other"));
 
-          assertRefused("Wallet.steps#1", () -> locked.run(() -> {}));
-        });
+      assertRefused("Wallet.steps#1", () -> locked.run(() -> {}));
+    });
   }
 
   @Test
@@ -1092,99 +1011,91 @@ abstract class FreshEntitiesContract extends WithoutRivalContract {
     document.pages = new int[] {1};
     save(document);
 
-    inRequest(
-        () -> {
-          Document early = entities.find(Document.class, 0);
-          locked.with(early, () -> {});
-          meanwhile(() -> entities.find(Document.class, 0).pages[0]++);
+    inRequest(() -> {
+      Document early = entities.find(Document.class, 0);
+      locked.with(early, () -> {});
+      meanwhile(() -> entities.find(Document.class, 0).pages[0]++);
 
-          assertRefused("Document.pages#0", () -> locked.with(early, () -> {}));
-        });
+      assertRefused("Document.pages#0", () -> locked.with(early, () -> {}));
+    });
   }
 
   @Test
   void deletedRow_thatAVersionedEntityStillRefersTo_isRefused() throws Exception {
-    inRequest(
-        () -> {
-          savePurseWithReceipt();
-          meanwhile(() -> entities.find(Purse.class, 0).receipts.clear());
+    inRequest(() -> {
+      savePurseWithReceipt();
+      meanwhile(() -> entities.find(Purse.class, 0).receipts.clear());
 
-          assertRefused("Receipt#0 has been deleted", () -> locked.run(() -> all(Purse.class)));
-        });
+      assertRefused("Receipt#0 has been deleted", () -> locked.run(() -> all(Purse.class)));
+    });
   }
 
   @Test
   void lookup_ofAVersionedEntityOrAProxy_executesNoStatement() throws Exception {
     save(new Purse());
 
-    inRequest(
-        () -> {
-          Runnable lookups =
-              () -> {
-                entities.find(Purse.class, 0);
-                entities.getReference(Wallet.class, 1);
-              };
-          lookups.run();
+    inRequest(() -> {
+      Runnable lookups =
+          () -> {
+            entities.find(Purse.class, 0);
+            entities.getReference(Wallet.class, 1);
+          };
+      lookups.run();
 
-          assertThat(statementsOf(() -> locked.withoutTransaction(lookups))).isZero();
-        });
+      assertThat(statementsOf(() -> locked.withoutTransaction(lookups))).isZero();
+    });
   }
 
   @Test
   void readLockAndPermit_executeNoStatement() throws Exception {
-    inRequest(
-        () -> {
-          wallet();
+    inRequest(() -> {
+      wallet();
 
-          assertThat(statementsOf(() -> locked.read(() -> locked.permit(this::wallet)))).isZero();
-        });
+      assertThat(statementsOf(() -> locked.read(() -> locked.permit(this::wallet)))).isZero();
+    });
   }
 
   @ParameterizedTest
   @EnumSource
   void lookups_underOneLock_readTheRowOnce(Way way) throws Exception {
-    inRequest(
-        () -> {
-          Runnable lookup = () -> entities.find(Person.class, 1);
-          lookup.run();
-          Runnable work =
-              () -> {
-                lookup.run();
-                entities.find(Person.class, 1).name = "new";
-              };
+    inRequest(() -> {
+      Runnable lookup = () -> entities.find(Person.class, 1);
+      lookup.run();
+      Runnable work =
+          () -> {
+            lookup.run();
+            entities.find(Person.class, 1).name = "new";
+          };
 
-          assertThat(statementsOf(() -> controller.lock(way, work)))
-              .as("a read and an update")
-              .isEqualTo(2);
-        });
+      assertThat(statementsOf(() -> controller.lock(way, work)))
+          .as("a read and an update")
+          .isEqualTo(2);
+    });
   }
 
   @Test
   void nestedCall_forTheSameLock_doesNotReadAgain() throws Exception {
-    inRequest(
-        () -> {
-          Runnable lookup = () -> entities.find(Person.class, 1);
-          lookup.run();
-          Runnable work =
-              () -> {
-                locked.run(lookup);
-                locked.run(lookup);
-              };
+    inRequest(() -> {
+      Runnable lookup = () -> entities.find(Person.class, 1);
+      lookup.run();
+      Runnable work =
+          () -> {
+            locked.run(lookup);
+            locked.run(lookup);
+          };
 
-          assertThat(statementsOf(() -> locked.withoutTransaction(work))).isOne();
-        });
+      assertThat(statementsOf(() -> locked.withoutTransaction(work))).isOne();
+    });
   }
 
   @Test
   void nestedCall_forAnotherLock_seesWhatChangedUnderTheOuterLock() throws Exception {
-    inRequest(
-        () ->
-            locked.withoutTransaction(
-                () -> {
-                  wallet();
-                  meanwhile(wallet -> wallet.balance++);
-                  locked.write(() -> wallet().balance++);
-                }));
+    inRequest(() ->
+        locked.withoutTransaction(() -> {
+          wallet();
+          meanwhile(wallet -> wallet.balance++);
+          locked.write(() -> wallet().balance++);
+        }));
 
     assertThat(stored(Wallet::balance)).isEqualTo(2);
   }
@@ -1193,71 +1104,64 @@ abstract class FreshEntitiesContract extends WithoutRivalContract {
   void permittedLocks_insideATransaction_executeNoStatement() throws Exception {
     Runnable both =
         () ->
-            locked.permitted(
-                () -> {
-                  locks.reentrantLock("file").lock();
-                  wallet();
-                });
+            locked.permitted(() -> {
+              locks.reentrantLock("file").lock();
+              wallet();
+            });
 
-    inRequest(
-        () -> {
-          wallet();
+    inRequest(() -> {
+      wallet();
 
-          assertThat(statementsOf(() -> transaction.executeWithoutResult(status -> both.run())))
-              .isZero();
-          locks.reentrantLock("file").unlock();
-        });
+      assertThat(statementsOf(() -> transaction.executeWithoutResult(status -> both.run())))
+          .isZero();
+      locks.reentrantLock("file").unlock();
+    });
   }
 
   @Test
   void newTransaction_insideAnotherTransaction_readsTheRowItself() throws Exception {
-    inRequest(
-        () -> {
-          wallet();
-          meanwhile(wallet -> wallet.balance++);
-          transaction.executeWithoutResult(
-              status -> locked.inNewTransaction(() -> wallet().balance++));
-        });
+    inRequest(() -> {
+      wallet();
+      meanwhile(wallet -> wallet.balance++);
+      transaction.executeWithoutResult(status -> locked.inNewTransaction(() -> wallet().balance++));
+    });
 
     assertThat(stored(Wallet::balance)).isEqualTo(2);
   }
 
   @Test
   void lookup_of300EntitiesWithCollections_executesOneStatementForEachKind() throws Exception {
-    transaction.executeWithoutResult(
-        status -> {
-          for (int id = 2; id <= 300; id++) {
-            Wallet wallet = new Wallet();
-            wallet.id = id;
-            wallet.tags.add("tag");
-            entities.persist(wallet);
-          }
-        });
+    transaction.executeWithoutResult(status -> {
+      for (int id = 2; id <= 300; id++) {
+        Wallet wallet = new Wallet();
+        wallet.id = id;
+        wallet.tags.add("tag");
+        entities.persist(wallet);
+      }
+    });
 
-    inRequest(
-        () -> {
-          List<?> wallets =
-              entities
-                  .createQuery("FROM Wallet w LEFT JOIN FETCH w.card LEFT JOIN FETCH w.tags")
-                  .getResultList();
+    inRequest(() -> {
+      List<?> wallets =
+          entities
+              .createQuery("FROM Wallet w LEFT JOIN FETCH w.card LEFT JOIN FETCH w.tags")
+              .getResultList();
 
-          assertThat(statementsOf(() -> locked.with(wallets, () -> {}))).isEqualTo(2);
-        });
+      assertThat(statementsOf(() -> locked.with(wallets, () -> {}))).isEqualTo(2);
+    });
   }
 
   private void saveSharesAndSeats() {
-    transaction.executeWithoutResult(
-        status -> {
-          for (int number = 1; number <= 2; number++) {
-            Share share = new Share();
-            share.id = new ShareId();
-            share.id.person = entities.find(Person.class, number);
-            entities.persist(share);
-            Seat seat = new Seat();
-            seat.place = number;
-            entities.persist(seat);
-          }
-        });
+    transaction.executeWithoutResult(status -> {
+      for (int number = 1; number <= 2; number++) {
+        Share share = new Share();
+        share.id = new ShareId();
+        share.id.person = entities.find(Person.class, number);
+        entities.persist(share);
+        Seat seat = new Seat();
+        seat.place = number;
+        entities.persist(seat);
+      }
+    });
   }
 
   private Purse savePurseWithReceipt() {

@@ -63,16 +63,15 @@ class FreshEntitiesTest extends FreshEntitiesContract {
             .getEntityStatistics(Page.class.getName());
     long before = pages.getLoadCount();
 
-    inRequest(
-        () -> {
-          for (Page page : all(Page.class)) {
-            switch (use) {
-              case "lookup" -> locked.run(() -> entities.find(Page.class, page.id).words++);
-              case "argument" -> locked.with(page, () -> page.words++);
-              default -> locked.run(() -> page.words++);
-            }
-          }
-        });
+    inRequest(() -> {
+      for (Page page : all(Page.class)) {
+        switch (use) {
+          case "lookup" -> locked.run(() -> entities.find(Page.class, page.id).words++);
+          case "argument" -> locked.with(page, () -> page.words++);
+          default -> locked.run(() -> page.words++);
+        }
+      }
+    });
 
     assertThat(pages.getLoadCount() - before).isBetween(2_000L, 3_000L);
     assertThat(jdbc.queryForObject("SELECT sum(words) FROM page", Integer.class)).isEqualTo(1000);
@@ -80,40 +79,37 @@ class FreshEntitiesTest extends FreshEntitiesContract {
 
   @Test
   void flush_of1000EarlierEntities_checksThemInBatches() throws Exception {
-    inRequest(
-        () -> {
-          loadPersons(1_000);
-          List<Person> early = all(Person.class);
+    inRequest(() -> {
+      loadPersons(1_000);
+      List<Person> early = all(Person.class);
 
-          long statements =
-              statementsOf(() -> locked.run(() -> early.forEach(person -> person.name = "new")));
+      long statements =
+          statementsOf(() -> locked.run(() -> early.forEach(person -> person.name = "new")));
 
-          assertThat(statements).isEqualTo(1_000 + 1 + 2);
-        });
+      assertThat(statements).isEqualTo(1_000 + 1 + 2);
+    });
   }
 
   @Test
   void query_for10001EarlierEntities_readsThemInBatches() throws Exception {
-    inRequest(
-        () -> {
-          loadPersons(10_001);
+    inRequest(() -> {
+      loadPersons(10_001);
 
-          assertThat(statementsOf(() -> locked.run(() -> all(Person.class)))).isEqualTo(1 + 21);
-        });
+      assertThat(statementsOf(() -> locked.run(() -> all(Person.class)))).isEqualTo(1 + 21);
+    });
   }
 
   @Test
   void write_afterSoManyReleasesThatNoneSearchesForChanges_isStillChecked() throws Exception {
-    inRequest(
-        () -> {
-          loadPersons(10_000);
-          Person early = entities.find(Person.class, 2);
-          IntStream.range(0, 10).forEach(i -> locked.withoutTransaction(() -> {}));
-          locked.withoutTransaction(() -> early.name += " mine");
-          meanwhile(() -> entities.find(Person.class, 2).name = "other");
+    inRequest(() -> {
+      loadPersons(10_000);
+      Person early = entities.find(Person.class, 2);
+      IntStream.range(0, 10).forEach(i -> locked.withoutTransaction(() -> {}));
+      locked.withoutTransaction(() -> early.name += " mine");
+      meanwhile(() -> entities.find(Person.class, 2).name = "other");
 
-          assertRefused("Person#2 has changed", () -> transaction.execute(status -> null));
-        });
+      assertRefused("Person#2 has changed", () -> transaction.execute(status -> null));
+    });
   }
 
   /** The check of the JPA provider finds open-in-view by this name. */

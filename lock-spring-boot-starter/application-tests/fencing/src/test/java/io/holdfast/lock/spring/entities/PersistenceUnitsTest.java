@@ -196,12 +196,11 @@ class PersistenceUnitsTest {
     Unit other = unit(database(0), Map.of());
     Unit unit = unit(database(0), Map.of());
 
-    inRequest(
-        () -> {
-          units.forEach(Unit::receipt);
-          pools.forEach(pool -> execute(pool, "UPDATE receipt SET amount = 5"));
-          locked.inTransaction(null, () -> unit.receipt().amount += other.receipt().amount);
-        });
+    inRequest(() -> {
+      units.forEach(Unit::receipt);
+      pools.forEach(pool -> execute(pool, "UPDATE receipt SET amount = 5"));
+      locked.inTransaction(null, () -> unit.receipt().amount += other.receipt().amount);
+    });
 
     assertThat(amountIn(pools.get(1))).isEqualTo(10);
   }
@@ -216,12 +215,11 @@ class PersistenceUnitsTest {
           assertThat(pool.getHikariPoolMXBean().getActiveConnections()).isZero();
         };
 
-    inRequest(
-        () -> {
-          unit.receipt();
-          execute(pool, "UPDATE receipt SET amount = 5");
-          locked.run(lookup);
-        });
+    inRequest(() -> {
+      unit.receipt();
+      execute(pool, "UPDATE receipt SET amount = 5");
+      locked.run(lookup);
+    });
   }
 
   @ParameterizedTest
@@ -229,18 +227,17 @@ class PersistenceUnitsTest {
   void shard_thatIsChosenInsideTheTransaction_getsItsOwnRow(boolean isArgument) {
     Unit unit = unit(routing(database(1000), database(0)), RETURNS_CONNECTIONS);
 
-    inRequest(
-        () -> {
-          route = "second";
-          Receipt early = unit.receipt();
-          route = "first";
-          locked.inTransaction(
-              isArgument ? early : null,
-              () -> {
-                route = "second";
-                unit.receipt().amount++;
-              });
-        });
+    inRequest(() -> {
+      route = "second";
+      Receipt early = unit.receipt();
+      route = "first";
+      locked.inTransaction(
+          isArgument ? early : null,
+          () -> {
+            route = "second";
+            unit.receipt().amount++;
+          });
+    });
 
     assertThat(pools).extracting(PersistenceUnitsTest::amountIn).containsExactly(1000, 1);
   }
@@ -266,16 +263,15 @@ class PersistenceUnitsTest {
     DataSource database = database(1000);
     Unit unit = unit(database, Map.of());
 
-    inRequest(
-        () -> {
-          receiptOfTenant(unit);
-          locked.inTransaction(
-              null,
-              () -> {
-                choose(unit, "tenant");
-                unit.receipt().amount++;
-              });
-        });
+    inRequest(() -> {
+      receiptOfTenant(unit);
+      locked.inTransaction(
+          null,
+          () -> {
+            choose(unit, "tenant");
+            unit.receipt().amount++;
+          });
+    });
 
     assertThat(number(database, "SELECT amount FROM tenant.receipt")).isOne();
   }
@@ -284,14 +280,13 @@ class PersistenceUnitsTest {
   void argument_thatWasReadInAnotherSchemaThanTheMethodChooses_isRefused() {
     Unit unit = unit(database(1000), Map.of());
 
-    inRequest(
-        () -> {
-          Receipt early = receiptOfTenant(unit);
+    inRequest(() -> {
+      Receipt early = receiptOfTenant(unit);
 
-          WalletFixture.assertRefused(
-              "before the method chose its schema",
-              () -> locked.inTransaction(early, () -> choose(unit, "tenant")));
-        });
+      WalletFixture.assertRefused(
+          "before the method chose its schema",
+          () -> locked.inTransaction(early, () -> choose(unit, "tenant")));
+    });
   }
 
   /** The second database is a replica that has not got the first deposit yet. */
@@ -305,16 +300,15 @@ class PersistenceUnitsTest {
   void replica_outsideTransactions_losesNoDeposit() {
     Unit unit = unit(routing(database(0), database(0)), RETURNS_CONNECTIONS);
 
-    inRequest(
-        () -> {
-          afterOwnDeposit(unit);
-          locked.inTransaction(
-              null,
-              () -> {
-                route = "first";
-                unit.receipt().amount += 10;
-              });
-        });
+    inRequest(() -> {
+      afterOwnDeposit(unit);
+      locked.inTransaction(
+          null,
+          () -> {
+            route = "first";
+            unit.receipt().amount += 10;
+          });
+    });
 
     assertThat(amountIn(pools.get(0))).isEqualTo(20);
   }
@@ -323,15 +317,14 @@ class PersistenceUnitsTest {
   void valueThatALookupHasReadFromAReplica_isNotWrittenAfterTheRelease() {
     Unit unit = unit(routing(database(0), database(0)), RETURNS_CONNECTIONS);
 
-    inRequest(
-        () -> {
-          Receipt early = afterOwnDeposit(unit);
-          locked.run(unit::receipt);
-          route = "first";
+    inRequest(() -> {
+      Receipt early = afterOwnDeposit(unit);
+      locked.run(unit::receipt);
+      route = "first";
 
-          WalletFixture.assertRefused(
-              "has changed in [amount]", () -> inTransaction(() -> early.amount++));
-        });
+      WalletFixture.assertRefused(
+          "has changed in [amount]", () -> inTransaction(() -> early.amount++));
+    });
   }
 
   @Test
@@ -344,24 +337,21 @@ class PersistenceUnitsTest {
     execute(database, "INSERT INTO ride VALUES (0, NULL, 0)");
     Unit unit = new Unit(database, Map.of(), EnhancedModel.load());
 
-    inRequest(
-        () -> {
+    inRequest(() -> {
+      unit.entities.createQuery("FROM Ride WHERE id = 0").getSingleResult(); // Rides come first.
+      EnhancedModel.Billable ride =
           unit.entities
-              .createQuery("FROM Ride WHERE id = 0")
-              .getSingleResult(); // Rides come first.
-          EnhancedModel.Billable ride =
-              unit.entities
-                  .createQuery("FROM Ride WHERE id = 1", EnhancedModel.Billable.class)
-                  .getSingleResult();
-          assertThat(ride).isInstanceOf(SelfDirtinessTracker.class);
-          assertThat(ride.quote()).isEqualTo(700);
-          locked.inTransaction(ride, ride::bill);
-          assertThat(number(database, "SELECT price FROM ride WHERE id = 1")).isEqualTo(700);
+              .createQuery("FROM Ride WHERE id = 1", EnhancedModel.Billable.class)
+              .getSingleResult();
+      assertThat(ride).isInstanceOf(SelfDirtinessTracker.class);
+      assertThat(ride.quote()).isEqualTo(700);
+      locked.inTransaction(ride, ride::bill);
+      assertThat(number(database, "SELECT price FROM ride WHERE id = 1")).isEqualTo(700);
 
-          execute(database, "UPDATE ride SET price = price + 1");
-          locked.inTransaction(ride, ride::bill);
-          assertThat(number(database, "SELECT price FROM ride WHERE id = 1")).isEqualTo(1401);
-        });
+      execute(database, "UPDATE ride SET price = price + 1");
+      locked.inTransaction(ride, ride::bill);
+      assertThat(number(database, "SELECT price FROM ride WHERE id = 1")).isEqualTo(1401);
+    });
   }
 
   @Test
@@ -406,13 +396,12 @@ class PersistenceUnitsTest {
             "openEntityManagerInViewInterceptor",
             OpenEntityManagerInViewInterceptor.class,
             () -> interceptor)
-        .run(
-            context ->
-                assertThat(context)
-                    .getFailure()
-                    .isInstanceOf(LockSetupException.class)
-                    .hasMessageContaining(name)
-                    .hasMessageEndingWith("Set spring.jpa.open-in-view=false."));
+        .run(context ->
+            assertThat(context)
+                .getFailure()
+                .isInstanceOf(LockSetupException.class)
+                .hasMessageContaining(name)
+                .hasMessageEndingWith("Set spring.jpa.open-in-view=false."));
   }
 
   @Test

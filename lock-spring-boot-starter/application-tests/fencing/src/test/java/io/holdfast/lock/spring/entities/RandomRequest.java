@@ -76,18 +76,17 @@ final class RandomRequest {
   Result play() throws Exception {
     createRows();
     String[] refusal = new String[1];
-    application.inRequest(
-        () -> {
-          try {
-            for (int blocks = 3 + random.nextInt(4); blocks > 0; blocks--) {
-              block();
-            }
-          } catch (RuntimeException e) {
-            Matcher reason = REFUSAL.matcher(String.valueOf(e.getMessage()));
-            refusal[0] = reason.find() ? reason.group(1).replaceAll("\\S*\\$|#\\d+", "") : null;
-            trace.add(e.getClass().getName());
-          }
-        });
+    application.inRequest(() -> {
+      try {
+        for (int blocks = 3 + random.nextInt(4); blocks > 0; blocks--) {
+          block();
+        }
+      } catch (RuntimeException e) {
+        Matcher reason = REFUSAL.matcher(String.valueOf(e.getMessage()));
+        refusal[0] = reason.find() ? reason.group(1).replaceAll("\\S*\\$|#\\d+", "") : null;
+        trace.add(e.getClass().getName());
+      }
+    });
     for (String table : TABLES) {
       trace.add(sorted(application.jdbc.queryForList("SELECT * FROM " + table)));
     }
@@ -99,19 +98,18 @@ final class RandomRequest {
 
   private void createRows() {
     application.resetRows();
-    application.transaction.executeWithoutResult(
-        status -> {
-          Wallet second = new Wallet();
-          second.id = 2;
-          second.address = WalletFixture.address("Bonn");
-          second.tags.add("tag");
-          second.steps.add("step");
-          WalletFixture.addCoin(second, 3);
-          entities.persist(second);
-          Purse purse = new Purse();
-          purse.receipts.add(new Receipt());
-          entities.persist(purse);
-        });
+    application.transaction.executeWithoutResult(status -> {
+      Wallet second = new Wallet();
+      second.id = 2;
+      second.address = WalletFixture.address("Bonn");
+      second.tags.add("tag");
+      second.steps.add("step");
+      WalletFixture.addCoin(second, 3);
+      entities.persist(second);
+      Purse purse = new Purse();
+      purse.receipts.add(new Receipt());
+      entities.persist(purse);
+    });
   }
 
   /** Draws the same random numbers with and without locks. */

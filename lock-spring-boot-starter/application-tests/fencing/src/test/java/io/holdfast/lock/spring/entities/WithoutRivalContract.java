@@ -22,36 +22,33 @@ abstract class WithoutRivalContract extends DepositContract {
   @ParameterizedTest
   @EnumSource
   void lock_withoutALookup_executesNoStatement(Way way) throws Exception {
-    inRequest(
-        () -> {
-          wallet().coins.size();
+    inRequest(() -> {
+      wallet().coins.size();
 
-          assertThat(statementsOf(() -> controller.lock(way, () -> {}))).isZero();
-        });
+      assertThat(statementsOf(() -> controller.lock(way, () -> {}))).isZero();
+    });
   }
 
   @Test
   void filteredFetchJoin_keepsItsElements() throws Exception {
-    inRequest(
-        () -> {
-          Wallet early = walletWithTheSecondCoin();
-          locked.run(() -> entities.find(Coin.class, 2).wallet.coins.clear());
+    inRequest(() -> {
+      Wallet early = walletWithTheSecondCoin();
+      locked.run(() -> entities.find(Coin.class, 2).wallet.coins.clear());
 
-          assertThat(early.coins).isEmpty();
-        });
+      assertThat(early.coins).isEmpty();
+    });
 
     assertThat(jdbc.queryForList("SELECT id FROM coin", Integer.class)).containsExactly(1);
   }
 
   @Test
   void filteredFetchJoin_whoseOwnerIsLookedUp_isRefused() throws Exception {
-    inRequest(
-        () -> {
-          Wallet early = walletWithTheSecondCoin();
+    inRequest(() -> {
+      Wallet early = walletWithTheSecondCoin();
 
-          assertRefused("Wallet.coins#1", () -> locked.withoutTransaction(this::wallet));
-          assertThat(early.coins).extracting("id").containsExactly(2);
-        });
+      assertRefused("Wallet.coins#1", () -> locked.withoutTransaction(this::wallet));
+      assertThat(early.coins).extracting("id").containsExactly(2);
+    });
   }
 
   private Wallet walletWithTheSecondCoin() {
@@ -62,40 +59,37 @@ abstract class WithoutRivalContract extends DepositContract {
 
   @Test
   void maskedValue_ofAReadOnlyEntity_staysMasked() throws Exception {
-    inRequest(
-        () -> {
-          Person early = entities.find(Person.class, 1);
-          entities.unwrap(Session.class).setReadOnly(early, true);
-          early.name = "****";
+    inRequest(() -> {
+      Person early = entities.find(Person.class, 1);
+      entities.unwrap(Session.class).setReadOnly(early, true);
+      early.name = "****";
 
-          locked.run(() -> assertThat(entities.find(Person.class, 1).name).isEqualTo("****"));
-        });
+      locked.run(() -> assertThat(entities.find(Person.class, 1).name).isEqualTo("****"));
+    });
   }
 
   @Test
   void rows_thatAFormerFilterHasHidden_stayHidden() throws Exception {
-    inRequest(
-        () -> {
-          Session session = entities.unwrap(Session.class);
-          session.enableFilter("above").setParameter("least", 1);
-          Wallet early = wallet();
-          assertThat(early.coins).hasSize(1);
-          session.disableFilter("above");
-          locked.run(() -> early.balance++);
+    inRequest(() -> {
+      Session session = entities.unwrap(Session.class);
+      session.enableFilter("above").setParameter("least", 1);
+      Wallet early = wallet();
+      assertThat(early.coins).hasSize(1);
+      session.disableFilter("above");
+      locked.run(() -> early.balance++);
 
-          assertThat(early.coins).extracting("id").containsExactly(2);
-        });
+      assertThat(early.coins).extracting("id").containsExactly(2);
+    });
   }
 
   @Test
   void savedElement_whoseTimeTheDatabaseHasRounded_canBeRemovedFromItsSet() throws Exception {
-    inRequest(
-        () -> {
-          Stamp stamp =
-              transaction.execute(
-                  status -> addStamp(wallet(), Instant.ofEpochSecond(1_700_000_000, 123_456_789)));
-          locked.run(() -> wallet().stamps.remove(stamp));
-        });
+    inRequest(() -> {
+      Stamp stamp =
+          transaction.execute(
+              status -> addStamp(wallet(), Instant.ofEpochSecond(1_700_000_000, 123_456_789)));
+      locked.run(() -> wallet().stamps.remove(stamp));
+    });
 
     assertThat(all(Stamp.class)).isEmpty();
   }
@@ -104,39 +98,35 @@ abstract class WithoutRivalContract extends DepositContract {
   void embeddable_inAVariable_canBeChangedUnderTheLock() throws Exception {
     meanwhile(wallet -> wallet.address = address("Bonn"));
 
-    inRequest(
-        () -> {
-          Address address =
-              transaction.execute(
-                  status -> {
-                    wallet().address.since = Instant.ofEpochSecond(1_700_000_000, 123_456_789);
-                    return wallet().address;
-                  });
-          locked.run(
-              () -> {
-                wallet();
-                address.city = "Rome";
-              });
-        });
+    inRequest(() -> {
+      Address address =
+          transaction.execute(status -> {
+            wallet().address.since = Instant.ofEpochSecond(1_700_000_000, 123_456_789);
+            return wallet().address;
+          });
+      locked.run(() -> {
+        wallet();
+        address.city = "Rome";
+      });
+    });
 
     assertThat(this.<String>stored(wallet -> wallet.address.city)).isEqualTo("Rome");
   }
 
   @Test
   void child_thatIsSavedAndThenAddedToItsParent_isNotRefused() throws Exception {
-    inRequest(
-        () -> {
-          Wallet early = wallet();
-          assertThat(early.coins).hasSize(2);
-          Coin coin = new Coin();
-          coin.id = 3;
-          coin.amount = 3;
-          coin.wallet = early;
-          save(coin);
-          early.coins.add(coin);
+    inRequest(() -> {
+      Wallet early = wallet();
+      assertThat(early.coins).hasSize(2);
+      Coin coin = new Coin();
+      coin.id = 3;
+      coin.amount = 3;
+      coin.wallet = early;
+      save(coin);
+      early.coins.add(coin);
 
-          locked.run(() -> assertThat(wallet().coins).hasSize(3));
-        });
+      locked.run(() -> assertThat(wallet().coins).hasSize(3));
+    });
   }
 
   @Test
@@ -144,33 +134,31 @@ abstract class WithoutRivalContract extends DepositContract {
     save(new Purse());
     meanwhile(() -> entities.find(Coin.class, 1).purse = entities.find(Purse.class, 0));
 
-    inRequest(
-        () -> {
-          Purse early = entities.find(Purse.class, 0);
-          Coin deleted = early.coins.get(0);
-          Coin saved = new Coin();
-          saved.id = 3;
-          saved.purse = early;
-          save(saved);
-          Slip generated = new Slip();
-          generated.purse = early;
-          assertThat(early.slips).isEmpty();
-          save(generated);
-          transaction.executeWithoutResult(status -> entities.remove(deleted));
+    inRequest(() -> {
+      Purse early = entities.find(Purse.class, 0);
+      Coin deleted = early.coins.get(0);
+      Coin saved = new Coin();
+      saved.id = 3;
+      saved.purse = early;
+      save(saved);
+      Slip generated = new Slip();
+      generated.purse = early;
+      assertThat(early.slips).isEmpty();
+      save(generated);
+      transaction.executeWithoutResult(status -> entities.remove(deleted));
 
-          locked.with(early, () -> assertThat(early.coins).containsExactly(deleted));
-        });
+      locked.with(early, () -> assertThat(early.coins).containsExactly(deleted));
+    });
   }
 
   @Test
   void entityOfANativeQuery_keepsItsValues() throws Exception {
-    inRequest(
-        () -> {
-          String sql = "SELECT id, hidden, 'alias' AS name FROM person WHERE id = 2";
-          Person early = (Person) entities.createNativeQuery(sql, Person.class).getSingleResult();
-          locked.run(() -> entities.createNativeQuery(sql, Person.class).getSingleResult());
+    inRequest(() -> {
+      String sql = "SELECT id, hidden, 'alias' AS name FROM person WHERE id = 2";
+      Person early = (Person) entities.createNativeQuery(sql, Person.class).getSingleResult();
+      locked.run(() -> entities.createNativeQuery(sql, Person.class).getSingleResult());
 
-          assertThat(early.name).isEqualTo("alias");
-        });
+      assertThat(early.name).isEqualTo("alias");
+    });
   }
 }

@@ -53,11 +53,10 @@ class EntityBeforeLockTest {
   private void afterLoading(boolean readOnly, Runnable work) {
     TransactionTemplate template = new TransactionTemplate(transactions);
     template.setReadOnly(readOnly);
-    template.executeWithoutResult(
-        status -> {
-          entities.find(Entry.class, "earlier");
-          work.run();
-        });
+    template.executeWithoutResult(status -> {
+      entities.find(Entry.class, "earlier");
+      work.run();
+    });
   }
 
   @Test
@@ -71,11 +70,10 @@ class EntityBeforeLockTest {
   void entityWithAVersion_isNoMistake() {
     books.inNewTransaction(() -> entities.persist(new Versioned()));
 
-    books.inNewTransaction(
-        () -> {
-          assertThat(entities.find(Versioned.class, 0)).isNotNull();
-          books.inTransaction(() -> books.write("mine"));
-        });
+    books.inNewTransaction(() -> {
+      assertThat(entities.find(Versioned.class, 0)).isNotNull();
+      books.inTransaction(() -> books.write("mine"));
+    });
 
     assertThat(books.entries()).contains("mine");
   }
@@ -101,26 +99,23 @@ class EntityBeforeLockTest {
 
   @Test
   void entitiesOfEarlierItemsOfALoop_areNoMistake() {
-    books.inNewTransaction(
-        () -> {
-          for (String item : List.of("earlier", "a", "b")) {
-            books.inAccounts(List.of(item), () -> entities.merge(Entry.of(item)));
-          }
-        });
+    books.inNewTransaction(() -> {
+      for (String item : List.of("earlier", "a", "b")) {
+        books.inAccounts(List.of(item), () -> entities.merge(Entry.of(item)));
+      }
+    });
 
     assertThat(books.entries()).hasSize(3);
   }
 
   @Test
   void entityThatTheCallerLoadsBetweenTwoCalls_isReportedWithThatCaller() {
-    assertThatThrownBy(
-            () ->
-                books.inNewTransaction(
-                    () -> {
-                      books.inAccounts(List.of("a"), () -> {});
-                      entities.find(Entry.class, "earlier");
-                      books.inAccounts(List.of("b"), () -> {});
-                    }))
+    assertThatThrownBy(() ->
+            books.inNewTransaction(() -> {
+              books.inAccounts(List.of("a"), () -> {});
+              entities.find(Entry.class, "earlier");
+              books.inAccounts(List.of("b"), () -> {});
+            }))
         .hasMessageContainingAll(
             "entity-before-lock", "Books.inAccounts is fenced", "Books.inNewTransaction");
   }
@@ -128,14 +123,13 @@ class EntityBeforeLockTest {
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void entityThatWasOnlyPersisted_isNoMistake(boolean isFlushed) {
-    books.inNewTransaction(
-        () -> {
-          entities.persist(Entry.of("new"));
-          if (isFlushed) {
-            entities.flush();
-          }
-          books.inTransaction(() -> books.write("mine"));
-        });
+    books.inNewTransaction(() -> {
+      entities.persist(Entry.of("new"));
+      if (isFlushed) {
+        entities.flush();
+      }
+      books.inTransaction(() -> books.write("mine"));
+    });
 
     assertThat(books.entries()).containsExactly("earlier", "mine", "new");
   }
@@ -152,11 +146,10 @@ class EntityBeforeLockTest {
   }
 
   private void loadAndCallWithAnotherLock() {
-    books.inTransaction(
-        () -> {
-          entities.find(Entry.class, "earlier");
-          books.inAccounts(List.of("a"), () -> books.write("mine"));
-        });
+    books.inTransaction(() -> {
+      entities.find(Entry.class, "earlier");
+      books.inAccounts(List.of("a"), () -> books.write("mine"));
+    });
   }
 
   @Test
@@ -168,27 +161,24 @@ class EntityBeforeLockTest {
 
   @Test
   void entityOfAnEnclosingFencedCall_inItsCallersTransaction_isNoMistake() {
-    books.inNewTransaction(
-        () -> {
-          loadAndCallWithAnotherLock();
-          books.inAccounts(List.of("b"), () -> books.write("later"));
-        });
+    books.inNewTransaction(() -> {
+      loadAndCallWithAnotherLock();
+      books.inAccounts(List.of("b"), () -> books.write("later"));
+    });
 
     assertThat(books.entries()).contains("mine", "later");
   }
 
   /** The second call of the enclosing method is not reported, because its lock applies already. */
   private void callNestedAfterLoading(Runnable beforeNestedCall) {
-    books.inNewTransaction(
-        () -> {
-          books.inTransaction(() -> {});
-          entities.find(Entry.class, "earlier");
-          books.inTransaction(
-              () -> {
-                beforeNestedCall.run();
-                books.inAccounts(List.of("a"), () -> books.write("mine"));
-              });
-        });
+    books.inNewTransaction(() -> {
+      books.inTransaction(() -> {});
+      entities.find(Entry.class, "earlier");
+      books.inTransaction(() -> {
+        beforeNestedCall.run();
+        books.inAccounts(List.of("a"), () -> books.write("mine"));
+      });
+    });
   }
 
   @Test
@@ -206,18 +196,17 @@ class EntityBeforeLockTest {
 
   @Test
   void entitiesOfALongLoop_areNoMistakeAfterTheCheckHasGivenUp() {
-    books.inNewTransaction(
-        () -> {
-          for (int i = 0; i < 150; i++) {
-            String item = "item" + i;
-            books.inAccounts(
-                List.of(item),
-                () -> {
-                  books.write(item);
-                  entities.find(Entry.class, item);
-                });
-          }
-        });
+    books.inNewTransaction(() -> {
+      for (int i = 0; i < 150; i++) {
+        String item = "item" + i;
+        books.inAccounts(
+            List.of(item),
+            () -> {
+              books.write(item);
+              entities.find(Entry.class, item);
+            });
+      }
+    });
 
     assertThat(books.entries()).hasSize(151);
   }

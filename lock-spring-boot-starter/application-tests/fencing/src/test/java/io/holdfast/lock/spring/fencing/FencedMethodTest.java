@@ -68,13 +68,11 @@ class FencedMethodTest {
   @ParameterizedTest
   @EnumSource
   void olderHolder_inATransactionalMethod_commitsNothing(Ways way) {
-    assertThatThrownBy(
-            () ->
-                books.inTransaction(
-                    () -> {
-                      books.overtake();
-                      way.write(application, "older");
-                    }))
+    assertThatThrownBy(() ->
+            books.inTransaction(() -> {
+              books.overtake();
+              way.write(application, "older");
+            }))
         .isInstanceOf(StaleFencingTokenException.class);
     assertThat(books.entries()).containsExactly("newer");
   }
@@ -82,13 +80,11 @@ class FencedMethodTest {
   @ParameterizedTest
   @EnumSource
   void olderHolder_withATransactionTemplate_commitsNothing(Ways way) {
-    assertThatThrownBy(
-            () ->
-                books.locked(
-                    () -> {
-                      books.overtake();
-                      template.executeWithoutResult(status -> way.write(application, "older"));
-                    }))
+    assertThatThrownBy(() ->
+            books.locked(() -> {
+              books.overtake();
+              template.executeWithoutResult(status -> way.write(application, "older"));
+            }))
         .isInstanceOf(StaleFencingTokenException.class);
     assertThat(books.entries()).containsExactly("newer");
   }
@@ -97,14 +93,12 @@ class FencedMethodTest {
   void olderHolder_withARepository_savesNothingAfterTheNewerOneHasRead() {
     Entries entries = application.getBean(Entries.class);
 
-    assertThatThrownBy(
-            () ->
-                books.locked(
-                    () -> {
-                      assertThat(entries.findById("only")).isEmpty();
-                      books.overtake(() -> assertThat(entries.findById("only")).isEmpty());
-                      entries.save(Entry.of("only"));
-                    }))
+    assertThatThrownBy(() ->
+            books.locked(() -> {
+              assertThat(entries.findById("only")).isEmpty();
+              books.overtake(() -> assertThat(entries.findById("only")).isEmpty());
+              entries.save(Entry.of("only"));
+            }))
         .isInstanceOf(StaleFencingTokenException.class);
     assertThat(books.entries()).isEmpty();
   }
@@ -112,26 +106,23 @@ class FencedMethodTest {
   @ParameterizedTest
   @EnumSource
   void olderHolder_thatIsRefusedAtTheCommit_getsTheExceptionItself(Ways way) {
-    assertThatThrownBy(
-            () ->
-                books.inTransaction(
-                    () -> {
-                      books.entries();
-                      way.write(application, "older");
-                      books.overtake();
-                    }))
+    assertThatThrownBy(() ->
+            books.inTransaction(() -> {
+              books.entries();
+              way.write(application, "older");
+              books.overtake();
+            }))
         .isInstanceOf(StaleFencingTokenException.class);
     assertThat(books.entries()).containsExactly("newer");
   }
 
   @Test
   void callerOfAMethodWithItsOwnTransaction_flushesAfterIt(CapturedOutput output) {
-    books.inNewTransaction(
-        () -> {
-          books.entries();
-          Ways.JPA.write(application, "outer");
-          books.inOwnTransaction("a", () -> Ways.JPA.write(application, "inner"));
-        });
+    books.inNewTransaction(() -> {
+      books.entries();
+      Ways.JPA.write(application, "outer");
+      books.inOwnTransaction("a", () -> Ways.JPA.write(application, "inner"));
+    });
 
     assertThat(books.entries()).containsExactly("inner", "outer");
     assertThat(output).doesNotContain("is fenced, but");
@@ -139,27 +130,23 @@ class FencedMethodTest {
 
   @Test
   void olderHolder_whoseCallerFlushesAfterTheMethod_commitsNothing() {
-    assertThatThrownBy(
-            () ->
-                books.inNewTransaction(
-                    () -> {
-                      books.inTransaction(() -> Ways.JPA.write(application, "older"));
-                      books.overtake();
-                    }))
+    assertThatThrownBy(() ->
+            books.inNewTransaction(() -> {
+              books.inTransaction(() -> Ways.JPA.write(application, "older"));
+              books.overtake();
+            }))
         .hasStackTraceContaining(StaleFencingTokenException.class.getName());
     assertThat(books.entries()).containsExactly("newer");
   }
 
   @Test
   void lockInATransactionThatHasRead_isCheckedAtTheFlushAfterTheMethod() {
-    assertThatThrownBy(
-            () ->
-                books.inNewTransaction(
-                    () -> {
-                      books.entries();
-                      books.inTransaction(() -> Ways.JPA.write(application, "older"));
-                      books.overtake();
-                    }))
+    assertThatThrownBy(() ->
+            books.inNewTransaction(() -> {
+              books.entries();
+              books.inTransaction(() -> Ways.JPA.write(application, "older"));
+              books.overtake();
+            }))
         .hasStackTraceContaining(StaleFencingTokenException.class.getName());
     assertThat(books.entries()).containsExactly("newer");
   }
@@ -213,10 +200,9 @@ class FencedMethodTest {
       TransactionSynchronizationManager.bindResource(factory, new EntityManagerHolder(inView));
       inView.find(Entry.class, "any");
 
-      books.locked(
-          () ->
-              new TransactionTemplate(new JpaTransactionManager(factory))
-                  .executeWithoutResult(status -> inView.persist(Entry.of("mine"))));
+      books.locked(() ->
+          new TransactionTemplate(new JpaTransactionManager(factory))
+              .executeWithoutResult(status -> inView.persist(Entry.of("mine"))));
     } finally {
       TransactionSynchronizationManager.unbindResourceIfPossible(factory);
     }

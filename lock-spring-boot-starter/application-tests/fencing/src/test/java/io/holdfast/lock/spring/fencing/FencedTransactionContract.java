@@ -155,15 +155,13 @@ abstract class FencedTransactionContract {
     books.write("first");
     JdbcTemplate next = new JdbcTemplate(pool(ledger.getJdbcUrl()));
 
-    assertThatThrownBy(
-            () ->
-                books.inTransaction(
-                    () -> {
-                      jdbc.update("UPDATE entry SET text = 'paused'");
-                      jdbc.execute(timeout);
-                      books.overtake(
-                          () -> next.update("UPDATE entry SET text = 'next' WHERE text = 'first'"));
-                    }))
+    assertThatThrownBy(() ->
+            books.inTransaction(() -> {
+              jdbc.update("UPDATE entry SET text = 'paused'");
+              jdbc.execute(timeout);
+              books.overtake(
+                  () -> next.update("UPDATE entry SET text = 'next' WHERE text = 'first'"));
+            }))
         .isInstanceOf(failure);
 
     assertThat(books.entries()).containsExactly("next");
@@ -173,39 +171,34 @@ abstract class FencedTransactionContract {
   void claim_isCommittedBeforeTheFirstRead() {
     JdbcTemplate unfenced = new JdbcTemplate(pool(ledger.getJdbcUrl()));
 
-    books.locked(
-        () ->
-            readOnly(
-                ledger,
-                () -> {
-                  books.entries();
-                  assertThat(unfenced.queryForList("SELECT token FROM holdfast_fence", Long.class))
-                      .containsExactly(FencingToken.current().value());
-                }));
+    books.locked(() ->
+        readOnly(
+            ledger,
+            () -> {
+              books.entries();
+              assertThat(unfenced.queryForList("SELECT token FROM holdfast_fence", Long.class))
+                  .containsExactly(FencingToken.current().value());
+            }));
   }
 
   @Test
   void olderHolder_afterTheNewerOneHasOnlyRead_commitsNothing() {
-    assertStale(
-        () ->
-            books.inTransaction(
-                () -> {
-                  books.write("older");
-                  books.overtake(() -> readOnly(ledger, books::entries));
-                }));
+    assertStale(() ->
+        books.inTransaction(() -> {
+          books.write("older");
+          books.overtake(() -> readOnly(ledger, books::entries));
+        }));
 
     assertThat(books.entries()).isEmpty();
   }
 
   @Test
   void holderThatIsPausedInItsTransaction_doesNotBlockTheNextOne() {
-    assertStale(
-        () ->
-            books.inTransaction(
-                () -> {
-                  books.write("older");
-                  books.overtake();
-                }));
+    assertStale(() ->
+        books.inTransaction(() -> {
+          books.write("older");
+          books.overtake();
+        }));
 
     assertThat(books.entries()).containsExactly("newer");
   }
@@ -215,58 +208,50 @@ abstract class FencedTransactionContract {
     TransactionTemplate repeatable = new TransactionTemplate(ledgerTransactions);
     repeatable.setIsolationLevel(TransactionDefinition.ISOLATION_REPEATABLE_READ);
 
-    assertStale(
-        () ->
-            books.locked(
-                () ->
-                    repeatable.executeWithoutResult(
-                        status -> {
-                          readAndBeOvertaken();
-                          books.write("older");
-                        })));
+    assertStale(() ->
+        books.locked(() ->
+            repeatable.executeWithoutResult(status -> {
+              readAndBeOvertaken();
+              books.write("older");
+            })));
 
     assertThat(books.entries()).containsExactly("newer");
   }
 
   @Test
   void newTransaction_afterAStatementOfTheOuterOneHasFailed_commits() {
-    books.inTransaction(
-        () -> {
-          assertThatThrownBy(() -> books.write("longer than the column permits"))
-              .isInstanceOf(DataAccessException.class);
-          books.inNewTransaction(() -> books.write("inner"));
-        });
+    books.inTransaction(() -> {
+      assertThatThrownBy(() -> books.write("longer than the column permits"))
+          .isInstanceOf(DataAccessException.class);
+      books.inNewTransaction(() -> books.write("inner"));
+    });
 
     assertThat(books.entries()).containsExactly("inner");
   }
 
   @Test
   void newTransactionOfAnOlderHolder_afterAStatementOfTheOuterOneHasFailed_commitsNothing() {
-    assertStale(
-        () ->
-            books.inTransaction(
-                () -> {
-                  assertThatThrownBy(() -> books.write("longer than the column permits"))
-                      .isInstanceOf(DataAccessException.class);
-                  books.overtake();
-                  books.inNewTransaction(() -> books.write("inner"));
-                }));
+    assertStale(() ->
+        books.inTransaction(() -> {
+          assertThatThrownBy(() -> books.write("longer than the column permits"))
+              .isInstanceOf(DataAccessException.class);
+          books.overtake();
+          books.inNewTransaction(() -> books.write("inner"));
+        }));
 
     assertThat(books.entries()).containsExactly("newer");
   }
 
   @Test
   void writeInAReadOnlyTransaction_ofAnOlderHolder_commitsNothing() {
-    assertThatThrownBy(
-            () ->
-                books.locked(
-                    () ->
-                        readOnly(
-                            ledger,
-                            () -> {
-                              readAndBeOvertaken();
-                              books.write("older");
-                            })))
+    assertThatThrownBy(() ->
+            books.locked(() ->
+                readOnly(
+                    ledger,
+                    () -> {
+                      readAndBeOvertaken();
+                      books.write("older");
+                    })))
         .isInstanceOfAny(StaleFencingTokenException.class, DataAccessException.class);
 
     assertThat(books.entries()).containsExactly("newer");
@@ -274,14 +259,12 @@ abstract class FencedTransactionContract {
 
   @Test
   void commitAsText_ofAnOlderHolder_commitsNothing() {
-    assertStale(
-        () ->
-            books.inTransaction(
-                () -> {
-                  books.write("older");
-                  books.overtake();
-                  jdbc.execute("COMMIT");
-                }));
+    assertStale(() ->
+        books.inTransaction(() -> {
+          books.write("older");
+          books.overtake();
+          jdbc.execute("COMMIT");
+        }));
 
     assertThat(books.entries()).containsExactly("newer");
   }
@@ -298,13 +281,11 @@ abstract class FencedTransactionContract {
           }
         };
 
-    assertStale(
-        () ->
-            books.inTransaction(
-                () -> {
-                  books.write("in time");
-                  TransactionSynchronizationManager.registerSynchronization(late);
-                }));
+    assertStale(() ->
+        books.inTransaction(() -> {
+          books.write("in time");
+          TransactionSynchronizationManager.registerSynchronization(late);
+        }));
 
     assertThat(books.entries()).containsExactly("in time", "newer");
   }
@@ -332,14 +313,13 @@ abstract class FencedTransactionContract {
                   }
                 }));
 
-    books.locked(
-        () -> {
-          for (String url : List.of(ledger.getJdbcUrl(), archive.getJdbcUrl())) {
-            tenant.set(pool(url));
-            assertThat(routed.queryForList("SELECT token FROM holdfast_fence", Long.class))
-                .contains(FencingToken.current().value());
-          }
-        });
+    books.locked(() -> {
+      for (String url : List.of(ledger.getJdbcUrl(), archive.getJdbcUrl())) {
+        tenant.set(pool(url));
+        assertThat(routed.queryForList("SELECT token FROM holdfast_fence", Long.class))
+            .contains(FencingToken.current().value());
+      }
+    });
   }
 
   /** A program that calls the guard itself locks the row for its whole transaction. */
@@ -387,13 +367,11 @@ abstract class FencedTransactionContract {
                 .connect()) {
       DataSource theirs = pool(ledger.getJdbcUrl());
 
-      assertThatThrownBy(
-              () ->
-                  books.inTransaction(
-                      () -> {
-                        books.write("mine");
-                        claimAbove(FencingToken.current().value(), other, theirs);
-                      }))
+      assertThatThrownBy(() ->
+              books.inTransaction(() -> {
+                books.write("mine");
+                claimAbove(FencingToken.current().value(), other, theirs);
+              }))
           .isInstanceOf(StaleFencingTokenException.class)
           .hasMessageContainingAll("two applications", "holdfast.lock.fencing.table");
     }
@@ -429,75 +407,66 @@ abstract class FencedTransactionContract {
   @Test
   void lazyConnection_checksTheToken() {
     DataSource lazy = new LazyConnectionDataSourceProxy(ledger);
-    assertStale(
-        () ->
-            books.locked(
-                () ->
-                    run(
-                        new JdbcTransactionManager(lazy),
-                        TransactionDefinition.PROPAGATION_REQUIRED,
-                        () -> {
-                          books.overtake();
-                          new JdbcTemplate(lazy).update("INSERT INTO entry VALUES ('older')");
-                        })));
+    assertStale(() ->
+        books.locked(() ->
+            run(
+                new JdbcTransactionManager(lazy),
+                TransactionDefinition.PROPAGATION_REQUIRED,
+                () -> {
+                  books.overtake();
+                  new JdbcTemplate(lazy).update("INSERT INTO entry VALUES ('older')");
+                })));
 
     assertThat(books.entries()).containsExactly("newer");
   }
 
   @Test
   void eachTransactionOfACall_checksTheToken() {
-    assertStale(
-        () ->
-            books.locked(
-                () -> {
-                  books.inNewTransaction(() -> books.write("first"));
-                  books.overtake();
-                  books.inNewTransaction(() -> books.write("second"));
-                }));
+    assertStale(() ->
+        books.locked(() -> {
+          books.inNewTransaction(() -> books.write("first"));
+          books.overtake();
+          books.inNewTransaction(() -> books.write("second"));
+        }));
 
     assertThat(books.entries()).containsExactly("first", "newer");
   }
 
   @Test
   void newTransaction_withinOneThatHasChecked_doesNotWaitForIt() {
-    books.inTransaction(
-        () -> {
-          books.write("outer");
-          books.inNewTransaction(() -> books.write("inner"));
-        });
+    books.inTransaction(() -> {
+      books.write("outer");
+      books.inNewTransaction(() -> books.write("inner"));
+    });
 
     assertThat(books.entries()).containsExactly("inner", "outer");
   }
 
   @Test
   void newTransaction_withinOneThatHasNotChecked_checksTheToken() {
-    assertStale(
-        () ->
-            books.inTransaction(
-                () -> {
-                  books.overtake();
-                  books.inNewTransaction(() -> books.write("inner"));
-                }));
+    assertStale(() ->
+        books.inTransaction(() -> {
+          books.overtake();
+          books.inNewTransaction(() -> books.write("inner"));
+        }));
 
     assertThat(books.entries()).containsExactly("newer");
   }
 
   @Test
   void rollbackOfANestedTransaction_keepsTheClaim() {
-    books.inTransaction(
-        () -> {
-          assertThatThrownBy(
-                  () ->
-                      run(
-                          ledgerTransactions,
-                          TransactionDefinition.PROPAGATION_NESTED,
-                          () -> {
-                            books.write("nested");
-                            throw new IllegalStateException("of the nested transaction");
-                          }))
-              .hasMessage("of the nested transaction");
-          assertThat(storedTokens()).isEqualTo(1);
-        });
+    books.inTransaction(() -> {
+      assertThatThrownBy(() ->
+              run(
+                  ledgerTransactions,
+                  TransactionDefinition.PROPAGATION_NESTED,
+                  () -> {
+                    books.write("nested");
+                    throw new IllegalStateException("of the nested transaction");
+                  }))
+          .hasMessage("of the nested transaction");
+      assertThat(storedTokens()).isEqualTo(1);
+    });
   }
 
   private int storedTokens() {
@@ -513,14 +482,13 @@ abstract class FencedTransactionContract {
     JdbcTemplate copies = new JdbcTemplate(archive);
     copies.execute("CREATE TABLE copy (text VARCHAR(20))");
 
-    books.inTransaction(
-        () -> {
-          books.write("original");
-          run(
-              archiveTransactions,
-              TransactionDefinition.PROPAGATION_REQUIRED,
-              () -> copies.update("INSERT INTO copy VALUES ('copy')"));
-        });
+    books.inTransaction(() -> {
+      books.write("original");
+      run(
+          archiveTransactions,
+          TransactionDefinition.PROPAGATION_REQUIRED,
+          () -> copies.update("INSERT INTO copy VALUES ('copy')"));
+    });
 
     assertThat(
             copies.queryForObject(
@@ -530,52 +498,46 @@ abstract class FencedTransactionContract {
 
   @Test
   void lockAcquiredInATransactionThatHasNotRead_isChecked() {
-    assertStale(
-        () ->
-            books.inNewTransaction(
-                () ->
-                    books.locked(
-                        () -> {
-                          books.overtake();
-                          books.write("older");
-                        })));
+    assertStale(() ->
+        books.inNewTransaction(() ->
+            books.locked(() -> {
+              books.overtake();
+              books.write("older");
+            })));
 
     assertThat(books.entries()).containsExactly("newer");
   }
 
   @Test
   void callerOfAMethodWithItsOwnTransaction_goesOn() {
-    books.inNewTransaction(
-        () -> {
-          books.write("before");
-          books.inOwnTransaction("a", () -> books.write("inner"));
-          books.write("after");
-        });
+    books.inNewTransaction(() -> {
+      books.write("before");
+      books.inOwnTransaction("a", () -> books.write("inner"));
+      books.write("after");
+    });
 
     assertThat(books.entries()).containsExactly("after", "before", "inner");
   }
 
   @Test
   void callerOfAMethodThatBeginsItsOwnTransaction_goesOn() {
-    books.inNewTransaction(
-        () -> {
-          books.write("before");
-          books.locked(() -> books.inNewTransaction(() -> books.write("inner")));
-          books.write("after");
-        });
+    books.inNewTransaction(() -> {
+      books.write("before");
+      books.locked(() -> books.inNewTransaction(() -> books.write("inner")));
+      books.write("after");
+    });
 
     assertThat(books.entries()).containsExactly("after", "before", "inner");
   }
 
   @Test
   void leaseThatIsLostAfterItsOwnTransaction_refusesNoOtherOne() {
-    books.inNewTransaction(
-        () -> {
-          books.locked(() -> books.inNewTransaction(() -> books.write("first")));
-          books.overtake();
-          books.inOwnTransaction("a", () -> books.write("second"));
-          books.write("outer");
-        });
+    books.inNewTransaction(() -> {
+      books.locked(() -> books.inNewTransaction(() -> books.write("first")));
+      books.overtake();
+      books.inOwnTransaction("a", () -> books.write("second"));
+      books.write("outer");
+    });
 
     assertThat(books.entries()).containsExactly("first", "newer", "outer", "second");
   }
@@ -588,28 +550,24 @@ abstract class FencedTransactionContract {
             asBean(new ObservedDataSource(pool(ledger.getJdbcUrl()), requests::incrementAndGet)));
     List<Integer> costs = new ArrayList<>();
 
-    books.inNewTransaction(
-        () -> {
-          for (String item : List.of("1", "2", "3", "4")) {
-            books.inOwnTransaction(
-                item, () -> counted.update("INSERT INTO entry VALUES (?)", item));
-            costs.add(requests.getAndSet(0));
-          }
-        });
+    books.inNewTransaction(() -> {
+      for (String item : List.of("1", "2", "3", "4")) {
+        books.inOwnTransaction(item, () -> counted.update("INSERT INTO entry VALUES (?)", item));
+        costs.add(requests.getAndSet(0));
+      }
+    });
 
     assertThat(costs).containsOnly(costs.get(0));
   }
 
   @Test
   void transactionThatKeepsTheLock_checksTheTokenAfterTheMethodHasReturned() {
-    assertStale(
-        () ->
-            books.inNewTransaction(
-                () -> {
-                  books.locked(() -> {});
-                  readAndBeOvertaken();
-                  books.write("older");
-                }));
+    assertStale(() ->
+        books.inNewTransaction(() -> {
+          books.locked(() -> {});
+          readAndBeOvertaken();
+          books.write("older");
+        }));
 
     assertThat(books.entries()).containsExactly("newer");
   }
@@ -625,17 +583,15 @@ abstract class FencedTransactionContract {
 
   @Test
   void exceptionOfTheApplicationAroundARefusal_reachesTheCaller() {
-    assertThatThrownBy(
-            () ->
-                books.locked(
-                    () -> {
-                      readAndBeOvertaken();
-                      try {
-                        books.write("older");
-                      } catch (StaleFencingTokenException e) {
-                        throw new Conflict(e);
-                      }
-                    }))
+    assertThatThrownBy(() ->
+            books.locked(() -> {
+              readAndBeOvertaken();
+              try {
+                books.write("older");
+              } catch (StaleFencingTokenException e) {
+                throw new Conflict(e);
+              }
+            }))
         .isInstanceOf(Conflict.class)
         .hasCauseInstanceOf(StaleFencingTokenException.class);
   }
@@ -643,9 +599,8 @@ abstract class FencedTransactionContract {
   /** The ways from a connection to itself. */
   enum Detour {
     METADATA(connection -> connection.getMetaData().getConnection()),
-    RESULT(
-        connection ->
-            connection.createStatement().executeQuery("SELECT 1").getStatement().getConnection()),
+    RESULT(connection ->
+        connection.createStatement().executeQuery("SELECT 1").getStatement().getConnection()),
     UNWRAP(connection -> connection.unwrap(Connection.class)),
     STATEMENT_OF_UNWRAPPED(
         connection -> connection.unwrap(Connection.class).createStatement().getConnection());
@@ -752,13 +707,11 @@ abstract class FencedTransactionContract {
         statement ->
             statement.unwrap(Statement.class).executeUpdate("INSERT INTO entry VALUES ('older')");
 
-    assertStale(
-        () ->
-            books.inTransaction(
-                () -> {
-                  jdbc.execute(write);
-                  books.overtake();
-                }));
+    assertStale(() ->
+        books.inTransaction(() -> {
+          jdbc.execute(write);
+          books.overtake();
+        }));
 
     assertThat(books.entries()).containsExactly("newer");
   }
@@ -788,25 +741,23 @@ abstract class FencedTransactionContract {
 
   @Test
   void statementPreparedEarlier_checksTheTokenInTheNextTransaction() {
-    assertStale(
-        () ->
-            books.locked(
-                () -> {
-                  try (Connection connection = ledger.getConnection();
-                      PreparedStatement insert =
-                          connection.prepareStatement("INSERT INTO entry VALUES (?)")) {
-                    connection.setAutoCommit(false);
-                    insert.setString(1, "first");
-                    insert.executeUpdate();
-                    connection.commit();
-                    books.overtake();
-                    insert.setString(1, "second");
-                    insert.executeUpdate();
-                    connection.commit();
-                  } catch (SQLException e) {
-                    throw new AssertionError(e);
-                  }
-                }));
+    assertStale(() ->
+        books.locked(() -> {
+          try (Connection connection = ledger.getConnection();
+              PreparedStatement insert =
+                  connection.prepareStatement("INSERT INTO entry VALUES (?)")) {
+            connection.setAutoCommit(false);
+            insert.setString(1, "first");
+            insert.executeUpdate();
+            connection.commit();
+            books.overtake();
+            insert.setString(1, "second");
+            insert.executeUpdate();
+            connection.commit();
+          } catch (SQLException e) {
+            throw new AssertionError(e);
+          }
+        }));
 
     assertThat(books.entries()).containsExactly("first", "newer");
   }
@@ -815,12 +766,11 @@ abstract class FencedTransactionContract {
   void writeInAutoCommitMode_isCommittedAtOnce() {
     JdbcTemplate unfenced = new JdbcTemplate(pool(ledger.getJdbcUrl()));
 
-    books.locked(
-        () -> {
-          books.write("first");
-          jdbc.batchUpdate("INSERT INTO entry VALUES ('second')", "DELETE FROM entry WHERE 1 = 0");
-          assertThat(unfenced.queryForList("SELECT text FROM entry", String.class)).hasSize(2);
-        });
+    books.locked(() -> {
+      books.write("first");
+      jdbc.batchUpdate("INSERT INTO entry VALUES ('second')", "DELETE FROM entry WHERE 1 = 0");
+      assertThat(unfenced.queryForList("SELECT text FROM entry", String.class)).hasSize(2);
+    });
   }
 
   @Test
@@ -828,14 +778,12 @@ abstract class FencedTransactionContract {
     try (Connection connection = ledger.getConnection()) {
       JdbcTemplate held = new JdbcTemplate(new SingleConnectionDataSource(connection, true));
 
-      assertStale(
-          () ->
-              books.locked(
-                  () -> {
-                    held.update("INSERT INTO entry VALUES ('first')");
-                    books.overtake();
-                    held.update("INSERT INTO entry VALUES ('second')");
-                  }));
+      assertStale(() ->
+          books.locked(() -> {
+            held.update("INSERT INTO entry VALUES ('first')");
+            books.overtake();
+            held.update("INSERT INTO entry VALUES ('second')");
+          }));
 
       assertThat(connection.getAutoCommit()).isTrue();
     }
@@ -863,18 +811,15 @@ abstract class FencedTransactionContract {
 
   @Test
   void transactionThatAMethodHasUsedBesideItsOwn_inheritsTheLease() {
-    assertStale(
-        () ->
-            books.inNewTransaction(
-                () -> {
-                  books.locked(
-                      () -> {
-                        books.entries();
-                        books.inNewTransaction(() -> {});
-                      });
-                  books.overtake();
-                  books.inNewTransaction(() -> books.write("older"));
-                }));
+    assertStale(() ->
+        books.inNewTransaction(() -> {
+          books.locked(() -> {
+            books.entries();
+            books.inNewTransaction(() -> {});
+          });
+          books.overtake();
+          books.inNewTransaction(() -> books.write("older"));
+        }));
 
     assertThat(books.entries()).containsExactly("newer");
   }

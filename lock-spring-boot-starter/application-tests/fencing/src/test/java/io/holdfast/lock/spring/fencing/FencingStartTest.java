@@ -209,19 +209,17 @@ class FencingStartTest {
     application(FencedTransaction.class)
         .withUserConfiguration(EarlyArchive.class)
         .withPropertyValues("holdfast.lock.fencing.initialize-schema=always")
-        .run(
-            context ->
-                assertRefused(context, "'archive' was created before fencing", "ObjectProvider"));
+        .run(context ->
+            assertRefused(context, "'archive' was created before fencing", "ObjectProvider"));
   }
 
   @Test
   void missingTable_failsTheStartWithItsStatement() {
     application(Fenced.class)
         .withBean(JdbcDataSource.class, this::file)
-        .run(
-            context ->
-                assertRefused(
-                    context, "needs the table", FencingGuard.create().tableDefinition() + ";"));
+        .run(context ->
+            assertRefused(
+                context, "needs the table", FencingGuard.create().tableDefinition() + ";"));
   }
 
   @Test
@@ -230,13 +228,12 @@ class FencingStartTest {
         .withBean(JdbcDataSource.class, this::file)
         .withPropertyValues(
             "holdfast.lock.fencing.initialize-schema=always", "holdfast.lock.fencing.table=tokens")
-        .run(
-            context -> {
-              assertThat(context).hasNotFailed();
-              try (Connection connection = context.getBean(DataSource.class).getConnection()) {
-                FencingGuard.inTable("tokens").requireTable(connection);
-              }
-            });
+        .run(context -> {
+          assertThat(context).hasNotFailed();
+          try (Connection connection = context.getBean(DataSource.class).getConnection()) {
+            FencingGuard.inTable("tokens").requireTable(connection);
+          }
+        });
   }
 
   @Test
@@ -258,12 +255,9 @@ class FencingStartTest {
   @Test
   void transactionManagerWithoutADataSource_isRefused() {
     application(Fenced.class, QueueTransactionManager.class)
-        .run(
-            context ->
-                assertRefused(
-                    context,
-                    "a QueueTransactionManager, has no DataSource",
-                    "transactionManager ="));
+        .run(context ->
+            assertRefused(
+                context, "a QueueTransactionManager, has no DataSource", "transactionManager ="));
   }
 
   @Test
@@ -306,23 +300,21 @@ class FencingStartTest {
   void methodThatIsKnownAfterTheStart_failsEachCall(Class<?> worker) {
     application()
         .withUserConfiguration(MainDatabase.class, worker)
-        .run(
-            context -> {
-              for (int call = 0; call < 2; call++) {
-                assertThatThrownBy(context.getBean(Worker.class)::work)
-                    .isInstanceOf(LockSetupException.class)
-                    .hasMessageContainingAll("HiddenWorker.work", "return the class");
-              }
-            });
+        .run(context -> {
+          for (int call = 0; call < 2; call++) {
+            assertThatThrownBy(context.getBean(Worker.class)::work)
+                .isInstanceOf(LockSetupException.class)
+                .hasMessageContainingAll("HiddenWorker.work", "return the class");
+          }
+        });
   }
 
   @Test
   void methodThatIsKnownAfterTheStart_runsIfAnotherOneWasKnown() {
     application(Fenced.class)
         .withUserConfiguration(MainDatabase.class, LazyWorker.class)
-        .run(
-            context ->
-                assertThatCode(context.getBean(Worker.class)::work).doesNotThrowAnyException());
+        .run(context ->
+            assertThatCode(context.getBean(Worker.class)::work).doesNotThrowAnyException());
   }
 
   @Test
@@ -347,12 +339,11 @@ class FencingStartTest {
             AutoConfigurations.of(
                 LockAutoConfiguration.class, LockAnnotationAutoConfiguration.class))
         .withBean(Fenced.class)
-        .run(
-            context ->
-                assertThat(context)
-                    .getFailure()
-                    .hasStackTraceContaining(
-                        "Fenced.work: it is fenced, but FencingAutoConfiguration is not"));
+        .run(context ->
+            assertThat(context)
+                .getFailure()
+                .hasStackTraceContaining(
+                    "Fenced.work: it is fenced, but FencingAutoConfiguration is not"));
   }
 
   /** Spring reads the nested classes of a configuration only if it is a component. */
@@ -392,9 +383,8 @@ class FencingStartTest {
   void withoutFencedMethods_theDataSourceHasNoProxy() {
     application(Unfenced.class)
         .withBean(JdbcDataSource.class, this::file)
-        .run(
-            context ->
-                assertThat(AopUtils.isAopProxy(context.getBean(DataSource.class))).isFalse());
+        .run(context ->
+            assertThat(AopUtils.isAopProxy(context.getBean(DataSource.class))).isFalse());
   }
 
   @Test
@@ -408,13 +398,11 @@ class FencingStartTest {
               pool.setDataSource(file());
               return pool;
             })
-        .run(
-            context -> {
-              assertThat(context.getBean(HikariDataSource.class).getMaximumPoolSize())
-                  .isEqualTo(10);
-              assertThat(context.getBean(DataSource.class).isWrapperFor(HikariDataSource.class))
-                  .isTrue();
-            });
+        .run(context -> {
+          assertThat(context.getBean(HikariDataSource.class).getMaximumPoolSize()).isEqualTo(10);
+          assertThat(context.getBean(DataSource.class).isWrapperFor(HikariDataSource.class))
+              .isTrue();
+        });
   }
 
   /** An application whose transactions are those of an embedded database. */

@@ -86,38 +86,35 @@ class JdbcMethodsTest {
   @ParameterizedTest
   @MethodSource("executing")
   void write_inAutoCommitMode_isRefused(JdbcMethod call) {
-    assertRefused(
-        connection -> {
-          Object target = readyToWrite(call, connection);
-          overtake();
-          invoke(call, target);
-        });
+    assertRefused(connection -> {
+      Object target = readyToWrite(call, connection);
+      overtake();
+      invoke(call, target);
+    });
   }
 
   /** Unlike {@code commit()}, the change of the mode compares only if it knows of a write. */
   @ParameterizedTest
   @MethodSource("writing")
   void write_inATransaction_isRefusedAtTheEnd(JdbcMethod call) {
-    assertRefused(
-        connection -> {
-          connection.setAutoCommit(false);
-          Object target = readyToWrite(call, connection);
-          overtake();
-          invoke(call, target);
-          connection.setAutoCommit(true);
-        });
+    assertRefused(connection -> {
+      connection.setAutoCommit(false);
+      Object target = readyToWrite(call, connection);
+      overtake();
+      invoke(call, target);
+      connection.setAutoCommit(true);
+    });
   }
 
   @ParameterizedTest
   @MethodSource("committing")
   void commit_isRefused(JdbcMethod call) {
-    assertRefused(
-        connection -> {
-          connection.setAutoCommit(false);
-          connection.createStatement().execute(WRITE);
-          overtake();
-          invoke(call, connection);
-        });
+    assertRefused(connection -> {
+      connection.setAutoCommit(false);
+      connection.createStatement().execute(WRITE);
+      overtake();
+      invoke(call, connection);
+    });
   }
 
   @ParameterizedTest

@@ -33,11 +33,10 @@ abstract class LateClaimContract extends FencedTransactionContract {
   }
 
   private void afterARead(TransactionTemplate template, Consumer<TransactionStatus> work) {
-    template.executeWithoutResult(
-        status -> {
-          books.entries();
-          work.accept(status);
-        });
+    template.executeWithoutResult(status -> {
+      books.entries();
+      work.accept(status);
+    });
   }
 
   private void afterARead(Consumer<TransactionStatus> work) {
@@ -62,42 +61,35 @@ abstract class LateClaimContract extends FencedTransactionContract {
 
   @Test
   void lateClaim_commitsNothingOfItsCaller() {
-    afterARead(
-        status -> {
-          books.write("before");
-          writeLocked("a");
-          status.setRollbackOnly();
-        });
+    afterARead(status -> {
+      books.write("before");
+      writeLocked("a");
+      status.setRollbackOnly();
+    });
 
     assertThat(books.entries()).isEmpty();
   }
 
   @Test
   void lateClaim_insideAnotherFencedMethod_keepsCheckingTheOuterToken() {
-    assertStale(
-        () ->
-            books.locked(
-                () ->
-                    afterARead(
-                        status -> {
-                          writeLocked("a");
-                          books.overtake();
-                        })));
+    assertStale(() ->
+        books.locked(() ->
+            afterARead(status -> {
+              writeLocked("a");
+              books.overtake();
+            })));
 
     assertThat(books.entries()).containsExactly("newer");
   }
 
   @Test
   void lateClaim_ofAnOlderHolder_isRefused() {
-    assertStale(
-        () ->
-            afterARead(
-                status ->
-                    books.inTransaction(
-                        () -> {
-                          books.overtake();
-                          books.write("older");
-                        })));
+    assertStale(() ->
+        afterARead(status ->
+            books.inTransaction(() -> {
+              books.overtake();
+              books.write("older");
+            })));
 
     assertThat(books.entries()).containsExactly("newer");
   }
@@ -106,14 +98,12 @@ abstract class LateClaimContract extends FencedTransactionContract {
   void lateClaim_refusesTheOlderHolder(@Autowired LockClient locks) {
     Runnable newer = () -> afterARead(status -> books.inTransaction(books::entries));
 
-    assertStale(
-        () ->
-            books.inTransaction(
-                () -> {
-                  books.write("older");
-                  locks.admin().forceRelease("books");
-                  CompletableFuture.runAsync(newer).join();
-                }));
+    assertStale(() ->
+        books.inTransaction(() -> {
+          books.write("older");
+          locks.admin().forceRelease("books");
+          CompletableFuture.runAsync(newer).join();
+        }));
 
     assertThat(books.entries()).isEmpty();
   }
@@ -136,14 +126,13 @@ abstract class LateClaimContract extends FencedTransactionContract {
 
   @Test
   void lateClaim_atRepeatableRead_thatWasRefusedOnce_isRefusedBeforeTheMethodRuns() {
-    assertThatThrownBy(
-            () ->
-                afterARead(
-                    at(TransactionDefinition.ISOLATION_REPEATABLE_READ),
-                    status -> {
-                      books.inTransaction(() -> {});
-                      books.write("flushed");
-                    }))
+    assertThatThrownBy(() ->
+            afterARead(
+                at(TransactionDefinition.ISOLATION_REPEATABLE_READ),
+                status -> {
+                  books.inTransaction(() -> {});
+                  books.write("flushed");
+                }))
         .hasMessageContaining("a snapshot from before the lock");
 
     afterARead(
@@ -161,11 +150,10 @@ abstract class LateClaimContract extends FencedTransactionContract {
 
   @Test
   void lateClaim_atRepeatableRead_ofAMethodThatIsNotTransactional_isRefusedAtItsStatement() {
-    assertThatThrownBy(
-            () ->
-                afterARead(
-                    at(TransactionDefinition.ISOLATION_REPEATABLE_READ),
-                    status -> books.locked(books::entries)))
+    assertThatThrownBy(() ->
+            afterARead(
+                at(TransactionDefinition.ISOLATION_REPEATABLE_READ),
+                status -> books.locked(books::entries)))
         .hasMessageContaining("a snapshot from before the lock");
   }
 
@@ -183,47 +171,42 @@ abstract class LateClaimContract extends FencedTransactionContract {
 
   @Test
   void lateClaim_undoneBetweenCalls_letsTheOtherItemsCommit() {
-    afterARead(
-        status -> {
-          writeLocked("a");
-          Object savepoint = status.createSavepoint();
-          writeLocked("b");
-          writeLocked("c");
-          status.rollbackToSavepoint(savepoint);
-          writeLocked("c");
-        });
+    afterARead(status -> {
+      writeLocked("a");
+      Object savepoint = status.createSavepoint();
+      writeLocked("b");
+      writeLocked("c");
+      status.rollbackToSavepoint(savepoint);
+      writeLocked("c");
+    });
 
     assertThat(books.entries()).containsExactly("a", "c");
   }
 
   @Test
   void lateClaim_undoneBySqlText_letsTheOtherItemsCommit() {
-    afterARead(
-        status -> {
-          jdbc.execute("SAVEPOINT item");
-          writeLocked("a");
-          jdbc.execute("ROLLBACK TO SAVEPOINT item");
-          writeLocked("b");
-        });
+    afterARead(status -> {
+      jdbc.execute("SAVEPOINT item");
+      writeLocked("a");
+      jdbc.execute("ROLLBACK TO SAVEPOINT item");
+      writeLocked("b");
+    });
 
     assertThat(books.entries()).containsExactly("b");
   }
 
   @Test
   void lateClaim_undoneWhileItsMethodRuns_commitsNothing() {
-    assertThatThrownBy(
-            () ->
-                afterARead(
-                    status -> {
-                      Object savepoint = status.createSavepoint();
-                      books.inTransaction(
-                          () -> {
-                            books.entries();
-                            assertThatThrownBy(() -> status.rollbackToSavepoint(savepoint))
-                                .hasStackTraceContaining("a rollback has undone the claim");
-                            books.write("outdated");
-                          });
-                    }))
+    assertThatThrownBy(() ->
+            afterARead(status -> {
+              Object savepoint = status.createSavepoint();
+              books.inTransaction(() -> {
+                books.entries();
+                assertThatThrownBy(() -> status.rollbackToSavepoint(savepoint))
+                    .hasStackTraceContaining("a rollback has undone the claim");
+                books.write("outdated");
+              });
+            }))
         .hasStackTraceContaining("fencing token could not be confirmed");
 
     assertThat(books.entries()).isEmpty();
@@ -231,15 +214,13 @@ abstract class LateClaimContract extends FencedTransactionContract {
 
   @Test
   void lateClaim_outlastsASavepointOfItsMethod() {
-    afterARead(
-        status ->
-            books.inTransaction(
-                () -> {
-                  Object savepoint = status.createSavepoint();
-                  books.write("undone");
-                  status.rollbackToSavepoint(savepoint);
-                  books.write("kept");
-                }));
+    afterARead(status ->
+        books.inTransaction(() -> {
+          Object savepoint = status.createSavepoint();
+          books.write("undone");
+          status.rollbackToSavepoint(savepoint);
+          books.write("kept");
+        }));
 
     assertThat(books.entries()).containsExactly("kept");
   }
@@ -251,11 +232,10 @@ abstract class LateClaimContract extends FencedTransactionContract {
     Consumer<TransactionStatus> undoClaim =
         status -> {
           Object beforeLock = status.createSavepoint();
-          books.locked(
-              () -> {
-                books.write("undone");
-                status.rollbackToSavepoint(beforeLock);
-              });
+          books.locked(() -> {
+            books.write("undone");
+            status.rollbackToSavepoint(beforeLock);
+          });
         };
 
     assertThatThrownBy(() -> afterARead(status -> nested.executeWithoutResult(undoClaim)))
@@ -265,13 +245,11 @@ abstract class LateClaimContract extends FencedTransactionContract {
   }
 
   private void afterALateClaim(Runnable work) {
-    afterARead(
-        status ->
-            books.inTransaction(
-                () -> {
-                  books.write("outer");
-                  work.run();
-                }));
+    afterARead(status ->
+        books.inTransaction(() -> {
+          books.write("outer");
+          work.run();
+        }));
   }
 
   @Test
@@ -291,35 +269,31 @@ abstract class LateClaimContract extends FencedTransactionContract {
   @Test
   void lateClaim_leavesAnotherDatabaseItsOwnClaim(
       @Autowired @Qualifier("archive") DataSource archive) {
-    afterALateClaim(
-        () ->
-            assertThat(
-                    new JdbcTemplate(archive)
-                        .queryForList("SELECT token FROM holdfast_fence", Long.class))
-                .contains(FencingToken.current().value()));
+    afterALateClaim(() ->
+        assertThat(
+                new JdbcTemplate(archive)
+                    .queryForList("SELECT token FROM holdfast_fence", Long.class))
+            .contains(FencingToken.current().value()));
   }
 
   @Test
   void lateClaim_ofAMethodThatHasReturned_letsAnInnerTransactionWrite() {
-    afterARead(
-        status -> {
-          writeLocked("a");
-          books.inOwnTransaction("b", () -> books.write("b"));
-        });
+    afterARead(status -> {
+      writeLocked("a");
+      books.inOwnTransaction("b", () -> books.write("b"));
+    });
 
     assertThat(books.entries()).containsExactly("a", "b");
   }
 
   @Test
   void lateClaim_thatAnInnerTransactionHasCommitted_locksNoRow() {
-    afterARead(
-        status ->
-            books.inTransaction(
-                () -> {
-                  books.inNewTransaction(() -> books.write("first"));
-                  books.write("outer");
-                  books.inNewTransaction(() -> books.write("second"));
-                }));
+    afterARead(status ->
+        books.inTransaction(() -> {
+          books.inNewTransaction(() -> books.write("first"));
+          books.write("outer");
+          books.inNewTransaction(() -> books.write("second"));
+        }));
 
     assertThat(books.entries()).containsExactly("first", "outer", "second");
   }
@@ -338,26 +312,23 @@ abstract class LateClaimContract extends FencedTransactionContract {
 
   @Test
   void lateClaim_ofTheNextLeaseOfALock_replacesTheEarlierOne() {
-    unmanaged(
-        own -> {
-          for (String entry : List.of("a", "b", "c")) {
-            books.locked(() -> own.update("INSERT INTO entry VALUES (?)", entry));
-          }
-        });
+    unmanaged(own -> {
+      for (String entry : List.of("a", "b", "c")) {
+        books.locked(() -> own.update("INSERT INTO entry VALUES (?)", entry));
+      }
+    });
 
     assertThat(books.entries()).containsExactly("a", "b", "c");
   }
 
   @Test
   void lateClaim_ofTheNextLeaseOfALock_doesNotHideAHolderInBetween() {
-    assertStale(
-        () ->
-            unmanaged(
-                own -> {
-                  books.locked(() -> own.update("INSERT INTO entry VALUES ('a')"));
-                  books.overtake();
-                  books.locked(() -> own.update("INSERT INTO entry VALUES ('b')"));
-                }));
+    assertStale(() ->
+        unmanaged(own -> {
+          books.locked(() -> own.update("INSERT INTO entry VALUES ('a')"));
+          books.overtake();
+          books.locked(() -> own.update("INSERT INTO entry VALUES ('b')"));
+        }));
 
     assertThat(books.entries()).containsExactly("newer");
   }
@@ -370,17 +341,15 @@ abstract class LateClaimContract extends FencedTransactionContract {
           return true;
         };
 
-    unmanaged(
-        own -> {
-          own.queryForList("SELECT * FROM entry");
-          books.locked(
-              () -> {
-                own.update("INSERT INTO entry VALUES ('undone')");
-                own.execute(rollback);
-                own.update("INSERT INTO entry VALUES ('again')");
-                books.write("beside");
-              });
-        });
+    unmanaged(own -> {
+      own.queryForList("SELECT * FROM entry");
+      books.locked(() -> {
+        own.update("INSERT INTO entry VALUES ('undone')");
+        own.execute(rollback);
+        own.update("INSERT INTO entry VALUES ('again')");
+        books.write("beside");
+      });
+    });
 
     assertThat(books.entries()).containsExactly("again", "beside");
     assertThat(output).contains("Books.locked is fenced, but rolls back a transaction that began");

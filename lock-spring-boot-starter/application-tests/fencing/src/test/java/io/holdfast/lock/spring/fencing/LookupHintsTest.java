@@ -96,12 +96,7 @@ class LookupHintsTest {
         Set.of("adapt", "writeAsynchronously", "finalize", "determineTargetScheduler");
     // This module has neither Jetty nor Undertow.
     Set<String> absent =
-        Set.of(
-            "getThreadPool",
-            "getUndertow",
-            "getWorker",
-            "getMXBean",
-            "getMaxWorkerPoolSize");
+        Set.of("getThreadPool", "getUndertow", "getWorker", "getMXBean", "getMaxWorkerPoolSize");
 
     assertThat(
             namesPassedTo(

@@ -78,8 +78,7 @@ class MigrationToolTest {
     assertThat(changes.getChangeSets())
         .filteredOn(change -> change.getId().matches("fence-(sqlserver|oracle|db2)"))
         .hasSize(3)
-        .allSatisfy(
-            change ->
-                assertThat(change.getPreconditions().getOnFail()).isEqualTo(FailOption.MARK_RAN));
+        .allSatisfy(change ->
+            assertThat(change.getPreconditions().getOnFail()).isEqualTo(FailOption.MARK_RAN));
   }
 }

@@ -82,34 +82,30 @@ class MyBatisCacheTest {
 
   @Test
   void olderHolder_afterTheNewerOneHasReadFromTheSecondLevelCache_commitsNothing() {
-    withApplication(
-        application -> {
-          Books books = application.books();
-          CachedCounter counter = application.mapper(CachedCounter.class);
-          assertThat(counter.count()).isZero();
+    withApplication(application -> {
+      Books books = application.books();
+      CachedCounter counter = application.mapper(CachedCounter.class);
+      assertThat(counter.count()).isZero();
 
-          assertStale(
-              () ->
-                  books.locked(
-                      () -> {
-                        books.overtake(() -> assertThat(counter.count()).isZero());
-                        books.write("older");
-                      }));
+      assertStale(() ->
+          books.locked(() -> {
+            books.overtake(() -> assertThat(counter.count()).isZero());
+            books.write("older");
+          }));
 
-          assertThat(books.entries()).isEmpty();
-        });
+      assertThat(books.entries()).isEmpty();
+    });
   }
 
   @Test
   void secondLevelCache_isReportedOnceAMapperHasOne(CapturedOutput output) {
-    withApplication(
-        application -> {
-          application.books().locked(application.mapper(Counter.class)::count);
-          assertThat(output).doesNotContain("MyBatis has a second-level cache");
+    withApplication(application -> {
+      application.books().locked(application.mapper(Counter.class)::count);
+      assertThat(output).doesNotContain("MyBatis has a second-level cache");
 
-          application.books().locked(application.mapper(CachedCounter.class)::count);
-          assertThat(output).contains("Books.locked is fenced, but MyBatis has a second-level");
-        });
+      application.books().locked(application.mapper(CachedCounter.class)::count);
+      assertThat(output).contains("Books.locked is fenced, but MyBatis has a second-level");
+    });
   }
 
   @ParameterizedTest
@@ -119,54 +115,49 @@ class MyBatisCacheTest {
         TransactionDefinition.PROPAGATION_NOT_SUPPORTED
       })
   void queryThatTheCallersSessionHasCached_isExecutedAgain(int propagation) {
-    withApplication(
-        application -> {
-          Books books = application.books();
-          Counter counter = application.mapper(Counter.class);
+    withApplication(application -> {
+      Books books = application.books();
+      Counter counter = application.mapper(Counter.class);
 
-          run(
-              application.transactions(),
-              propagation,
-              () -> {
-                assertThat(counter.count()).isZero();
-                books.write("unseen");
+      run(
+          application.transactions(),
+          propagation,
+          () -> {
+            assertThat(counter.count()).isZero();
+            books.write("unseen");
 
-                books.locked(() -> assertThat(counter.count()).isOne());
-              });
-        });
+            books.locked(() -> assertThat(counter.count()).isOne());
+          });
+    });
   }
 
   @Test
   void queryThatTheCallersTransactionHasCached_isExecutedAgain() {
-    withApplication(
-        application -> {
-          Books books = application.books();
-          Counter counter = application.mapper(Counter.class);
+    withApplication(application -> {
+      Books books = application.books();
+      Counter counter = application.mapper(Counter.class);
 
-          books.inNewTransaction(
-              () -> {
-                assertThat(counter.count()).isZero();
-                books.write("unseen");
+      books.inNewTransaction(() -> {
+        assertThat(counter.count()).isZero();
+        books.write("unseen");
 
-                books.inTransaction(() -> assertThat(counter.count()).isOne());
-              });
-        });
+        books.inTransaction(() -> assertThat(counter.count()).isOne());
+      });
+    });
   }
 
   @Test
   void secondLevelCache_letsAMethodInAnOlderTransactionWriteInItsOwn() {
-    withApplication(
-        application -> {
-          Books books = application.books();
-          CachedCounter counter = application.mapper(CachedCounter.class);
+    withApplication(application -> {
+      Books books = application.books();
+      CachedCounter counter = application.mapper(CachedCounter.class);
 
-          books.inNewTransaction(
-              () -> {
-                assertThat(counter.count()).isZero();
-                books.inTransaction(() -> books.inNewTransaction(() -> books.write("inner")));
-              });
+      books.inNewTransaction(() -> {
+        assertThat(counter.count()).isZero();
+        books.inTransaction(() -> books.inNewTransaction(() -> books.write("inner")));
+      });
 
-          assertThat(books.entries()).containsExactly("inner");
-        });
+      assertThat(books.entries()).containsExactly("inner");
+    });
   }
 }

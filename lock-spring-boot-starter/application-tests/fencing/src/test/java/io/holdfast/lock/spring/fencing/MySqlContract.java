@@ -61,37 +61,32 @@ abstract class MySqlContract extends RandomProgramContract {
 
   @Test
   void writeBehindAHashComment_ofAnOlderHolder_commitsNothing() {
-    assertStale(
-        () ->
-            onOneConnection(
-                held -> {
-                  held.queryForList("SELECT * FROM entry");
-                  books.overtake();
-                  held.update("# use the index\nINSERT INTO entry VALUES ('older')");
-                }));
+    assertStale(() ->
+        onOneConnection(held -> {
+          held.queryForList("SELECT * FROM entry");
+          books.overtake();
+          held.update("# use the index\nINSERT INTO entry VALUES ('older')");
+        }));
 
     assertThat(books.entries()).containsExactly("newer");
   }
 
   @Test
   void rowCount_inAutoCommitMode_isRefusedWithItsCause() {
-    assertThatThrownBy(
-            () ->
-                books.locked(
-                    () -> {
-                      books.write("mine");
-                      jdbc.queryForObject("SELECT ROW_COUNT()", Long.class);
-                    }))
+    assertThatThrownBy(() ->
+            books.locked(() -> {
+              books.write("mine");
+              jdbc.queryForObject("SELECT ROW_COUNT()", Long.class);
+            }))
         .hasStackTraceContaining("checks its token after each statement that may write");
   }
 
   @Test
   void rowCount_inATransaction_isThatOfTheLastStatement() {
-    books.inTransaction(
-        () -> {
-          jdbc.update("INSERT INTO entry VALUES ('a'), ('b')");
-          assertThat(jdbc.queryForObject("SELECT ROW_COUNT()", Long.class)).isEqualTo(2);
-        });
+    books.inTransaction(() -> {
+      jdbc.update("INSERT INTO entry VALUES ('a'), ('b')");
+      assertThat(jdbc.queryForObject("SELECT ROW_COUNT()", Long.class)).isEqualTo(2);
+    });
   }
 
   @Test
@@ -99,11 +94,10 @@ abstract class MySqlContract extends RandomProgramContract {
     jdbc.update("INSERT INTO entry VALUES ('a'), ('b'), ('c')");
     JdbcTemplate single = new JdbcTemplate(asBean(poolOfOne(ledger.getJdbcUrl())));
 
-    books.locked(
-        () -> {
-          single.queryForList("SELECT SQL_CALC_FOUND_ROWS * FROM entry LIMIT 1");
-          assertThat(single.queryForObject("SELECT FOUND_ROWS()", Long.class)).isEqualTo(3);
-        });
+    books.locked(() -> {
+      single.queryForList("SELECT SQL_CALC_FOUND_ROWS * FROM entry LIMIT 1");
+      assertThat(single.queryForObject("SELECT FOUND_ROWS()", Long.class)).isEqualTo(3);
+    });
 
     // The connection has returned to its pool in between.
     assertThat(output).contains("Books.locked is fenced, but asks for FOUND_ROWS()");
@@ -111,13 +105,11 @@ abstract class MySqlContract extends RandomProgramContract {
 
   @Test
   void showWarnings_afterAWriteInAutoCommitMode_isRefusedWithItsCause() {
-    assertThatThrownBy(
-            () ->
-                onOneConnection(
-                    held -> {
-                      held.update("INSERT IGNORE INTO entry VALUES ('a'), ('a')");
-                      held.queryForList("SHOW WARNINGS");
-                    }))
+    assertThatThrownBy(() ->
+            onOneConnection(held -> {
+              held.update("INSERT IGNORE INTO entry VALUES ('a'), ('a')");
+              held.queryForList("SHOW WARNINGS");
+            }))
         .hasStackTraceContaining("Statement.getWarnings()");
   }
 
@@ -144,12 +136,11 @@ abstract class MySqlContract extends RandomProgramContract {
 
   @Test
   void lockTables_withTheTableOfTokens_works() {
-    onOneConnection(
-        held -> {
-          held.execute("LOCK TABLES entry WRITE, holdfast_fence WRITE");
-          held.update("INSERT INTO entry VALUES ('mine')");
-          held.execute("UNLOCK TABLES");
-        });
+    onOneConnection(held -> {
+      held.execute("LOCK TABLES entry WRITE, holdfast_fence WRITE");
+      held.update("INSERT INTO entry VALUES ('mine')");
+      held.execute("UNLOCK TABLES");
+    });
 
     assertThat(books.entries()).containsExactly("mine");
   }
@@ -179,10 +170,9 @@ abstract class MySqlContract extends RandomProgramContract {
           newer.add(books.startNewer(() -> books.write("newer")));
           await()
               .atMost(Duration.ofMinutes(1))
-              .until(
-                  () ->
-                      output.getAll().contains("was lost")
-                          && jdbc.queryForObject(waitingSessions(), Long.class) > 0);
+              .until(() ->
+                  output.getAll().contains("was lost")
+                      && jdbc.queryForObject(waitingSessions(), Long.class) > 0);
           books.inNewTransaction(() -> books.write("older"));
         };
 
@@ -195,14 +185,12 @@ abstract class MySqlContract extends RandomProgramContract {
 
   @Test
   void writeAfterTruncate_ofAnOlderHolder_commitsNothing(CapturedOutput output) {
-    assertStale(
-        () ->
-            books.inTransaction(
-                () -> {
-                  jdbc.execute("TRUNCATE entry");
-                  readAndBeOvertaken();
-                  books.write("older");
-                }));
+    assertStale(() ->
+        books.inTransaction(() -> {
+          jdbc.execute("TRUNCATE entry");
+          readAndBeOvertaken();
+          books.write("older");
+        }));
 
     assertThat(books.entries()).containsExactly("newer");
     assertThat(output).contains("Books.inTransaction is fenced, but executes a statement that may");
@@ -219,16 +207,13 @@ abstract class MySqlContract extends RandomProgramContract {
 
   @Test
   void ddl_ofAnOlderHolder_doesNotCommitTheWritesBeforeIt() {
-    assertStale(
-        () ->
-            books.locked(
-                () ->
-                    books.inNewTransaction(
-                        () -> {
-                          books.write("older");
-                          books.overtake();
-                          jdbc.execute("CREATE TABLE staging (id INT)");
-                        })));
+    assertStale(() ->
+        books.locked(() ->
+            books.inNewTransaction(() -> {
+              books.write("older");
+              books.overtake();
+              jdbc.execute("CREATE TABLE staging (id INT)");
+            })));
 
     assertThat(books.entries()).containsExactly("newer");
   }
@@ -239,15 +224,14 @@ abstract class MySqlContract extends RandomProgramContract {
     jdbc.execute("CREATE TABLE tenant.entry (text VARCHAR(20))");
     Consumer<Runnable> writeAsTenant =
         then ->
-            books.locked(
-                () ->
-                    inTransaction(
-                        asBean(pool(ledger.getJdbcUrl())),
-                        own -> {
-                          own.execute("USE tenant");
-                          own.update("INSERT INTO entry VALUES ('tenant')");
-                          then.run();
-                        }));
+            books.locked(() ->
+                inTransaction(
+                    asBean(pool(ledger.getJdbcUrl())),
+                    own -> {
+                      own.execute("USE tenant");
+                      own.update("INSERT INTO entry VALUES ('tenant')");
+                      then.run();
+                    }));
     writeAsTenant.accept(() -> {});
 
     assertStale(() -> writeAsTenant.accept(books::overtake));

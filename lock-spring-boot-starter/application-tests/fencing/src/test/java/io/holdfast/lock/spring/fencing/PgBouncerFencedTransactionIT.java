@@ -44,11 +44,10 @@ class PgBouncerFencedTransactionIT extends LateClaimContract {
   void directPool_withinATransactionThroughPgBouncer_doesNotWaitForIt() {
     DataSource direct = asBean(pool(server.url()));
 
-    books.inTransaction(
-        () -> {
-          books.write("pooled");
-          inTransaction(direct, own -> own.update("INSERT INTO entry VALUES ('direct')"));
-        });
+    books.inTransaction(() -> {
+      books.write("pooled");
+      inTransaction(direct, own -> own.update("INSERT INTO entry VALUES ('direct')"));
+    });
 
     assertThat(books.entries()).containsExactly("direct", "pooled");
   }

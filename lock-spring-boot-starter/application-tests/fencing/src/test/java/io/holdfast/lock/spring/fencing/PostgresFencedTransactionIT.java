@@ -130,13 +130,11 @@ class PostgresFencedTransactionIT extends RandomProgramContract {
 
   @Test
   void copy_ofAnOlderHolder_commitsNothing() {
-    assertStale(
-        () ->
-            books.inTransaction(
-                () -> {
-                  copy("older");
-                  books.overtake();
-                }));
+    assertStale(() ->
+        books.inTransaction(() -> {
+          copy("older");
+          books.overtake();
+        }));
 
     assertThat(books.entries()).containsExactly("newer");
   }
@@ -194,18 +192,16 @@ class PostgresFencedTransactionIT extends RandomProgramContract {
     JdbcTemplate unfenced = new JdbcTemplate(pool(SERVER.url()));
     String sessions = "SELECT count(*) FROM pg_stat_activity WHERE pid = ?";
 
-    assertThatThrownBy(
-            () ->
-                books.inTransaction(
-                    () -> {
-                      Integer pid = jdbc.queryForObject("SELECT pg_backend_pid()", Integer.class);
-                      jdbc.execute("SET LOCAL idle_in_transaction_session_timeout = 1");
-                      await()
-                          .atMost(Duration.ofMinutes(1))
-                          .until(() -> unfenced.queryForObject(sessions, Long.class, pid) == 0);
-                      books.overtake();
-                      assertStale(() -> books.inNewTransaction(() -> books.write("inner")));
-                    }))
+    assertThatThrownBy(() ->
+            books.inTransaction(() -> {
+              Integer pid = jdbc.queryForObject("SELECT pg_backend_pid()", Integer.class);
+              jdbc.execute("SET LOCAL idle_in_transaction_session_timeout = 1");
+              await()
+                  .atMost(Duration.ofMinutes(1))
+                  .until(() -> unfenced.queryForObject(sessions, Long.class, pid) == 0);
+              books.overtake();
+              assertStale(() -> books.inNewTransaction(() -> books.write("inner")));
+            }))
         .isInstanceOfAny(DataAccessException.class, TransactionException.class);
 
     assertThat(books.entries()).containsExactly("newer");
@@ -219,18 +215,16 @@ class PostgresFencedTransactionIT extends RandomProgramContract {
       FencingGuard.create().createTable(connection);
     }
 
-    assertStale(
-        () ->
-            books.inTransaction(
-                () -> {
-                  books.entries();
-                  inTransaction(
-                      second,
-                      own -> {
-                        own.update("INSERT INTO entry VALUES ('older')");
-                        books.overtake(() -> own.queryForList("SELECT * FROM entry"));
-                      });
-                }));
+    assertStale(() ->
+        books.inTransaction(() -> {
+          books.entries();
+          inTransaction(
+              second,
+              own -> {
+                own.update("INSERT INTO entry VALUES ('older')");
+                books.overtake(() -> own.queryForList("SELECT * FROM entry"));
+              });
+        }));
 
     assertThat(jdbc.queryForList("SELECT * FROM second.entry")).isEmpty();
   }
@@ -239,11 +233,10 @@ class PostgresFencedTransactionIT extends RandomProgramContract {
   void searchPathWithoutTheTable_isFencedInTheSchemaBefore() {
     jdbc.execute("CREATE SCHEMA tenant CREATE TABLE entry (text VARCHAR(20))");
 
-    books.inTransaction(
-        () -> {
-          jdbc.execute("SET LOCAL search_path TO tenant");
-          books.write("mine");
-        });
+    books.inTransaction(() -> {
+      jdbc.execute("SET LOCAL search_path TO tenant");
+      books.write("mine");
+    });
 
     assertThat(jdbc.queryForList("SELECT * FROM tenant.entry")).hasSize(1);
   }
@@ -252,11 +245,10 @@ class PostgresFencedTransactionIT extends RandomProgramContract {
   void searchPathFromSetConfigWithAnAlias_isFencedInTheSchemaBefore() {
     jdbc.execute("CREATE SCHEMA aliased CREATE TABLE entry (text VARCHAR(20))");
 
-    books.inTransaction(
-        () -> {
-          jdbc.queryForList("SELECT set_config('search_path', ?, true) AS path", "aliased");
-          books.write("mine");
-        });
+    books.inTransaction(() -> {
+      jdbc.queryForList("SELECT set_config('search_path', ?, true) AS path", "aliased");
+      books.write("mine");
+    });
 
     assertThat(jdbc.queryForList("SELECT * FROM aliased.entry")).hasSize(1);
   }
@@ -273,13 +265,11 @@ class PostgresFencedTransactionIT extends RandomProgramContract {
         };
     books.inTransaction(writeAsGuest);
 
-    assertStale(
-        () ->
-            books.inTransaction(
-                () -> {
-                  writeAsGuest.run();
-                  books.overtake();
-                }));
+    assertStale(() ->
+        books.inTransaction(() -> {
+          writeAsGuest.run();
+          books.overtake();
+        }));
 
     assertThat(jdbc.queryForList("SELECT * FROM guest.entry")).hasSize(1);
     assertThat(books.entries()).containsExactly("newer");
@@ -301,17 +291,15 @@ class PostgresFencedTransactionIT extends RandomProgramContract {
 
   @Test
   void setTransaction_canBeTheFirstStatement() {
-    books.inTransaction(
-        () -> {
-          jdbc.execute("SET TRANSACTION ISOLATION LEVEL SERIALIZABLE");
-          books.write("outer");
-          books.inNewTransaction(() -> books.write("inner"));
-        });
-    books.inTransaction(
-        () -> {
-          jdbc.execute("SET TRANSACTION READ ONLY");
-          assertThat(books.entries()).containsExactly("inner", "outer");
-        });
+    books.inTransaction(() -> {
+      jdbc.execute("SET TRANSACTION ISOLATION LEVEL SERIALIZABLE");
+      books.write("outer");
+      books.inNewTransaction(() -> books.write("inner"));
+    });
+    books.inTransaction(() -> {
+      jdbc.execute("SET TRANSACTION READ ONLY");
+      assertThat(books.entries()).containsExactly("inner", "outer");
+    });
   }
 
   @Test
@@ -322,14 +310,12 @@ class PostgresFencedTransactionIT extends RandomProgramContract {
     try (Connection connection = ledger.getConnection()) {
       JdbcTemplate held = new JdbcTemplate(new SingleConnectionDataSource(connection, true));
 
-      assertStale(
-          () ->
-              books.locked(
-                  () -> {
-                    held.queryForList("SELECT * FROM entry");
-                    books.overtake();
-                    held.queryForList("SELECT enter()");
-                  }));
+      assertStale(() ->
+          books.locked(() -> {
+            held.queryForList("SELECT * FROM entry");
+            books.overtake();
+            held.queryForList("SELECT enter()");
+          }));
     }
     assertThat(books.entries()).containsExactly("newer");
   }
@@ -338,16 +324,14 @@ class PostgresFencedTransactionIT extends RandomProgramContract {
   void writeInATransactionThatIsReadOnlyInNameOnly_ofAnOlderHolder_commitsNothing() {
     DataSource lenient = asBean(pool(SERVER.url() + "&readOnlyMode=ignore"));
 
-    assertStale(
-        () ->
-            books.locked(
-                () ->
-                    readOnly(
-                        lenient,
-                        () -> {
-                          new JdbcTemplate(lenient).update("INSERT INTO entry VALUES ('older')");
-                          books.overtake();
-                        })));
+    assertStale(() ->
+        books.locked(() ->
+            readOnly(
+                lenient,
+                () -> {
+                  new JdbcTemplate(lenient).update("INSERT INTO entry VALUES ('older')");
+                  books.overtake();
+                })));
 
     assertThat(books.entries()).containsExactly("newer");
   }
@@ -363,10 +347,9 @@ class PostgresFencedTransactionIT extends RandomProgramContract {
   void readFromAReplica_claimsThePrimaryFirst() {
     JdbcTemplate replica = new JdbcTemplate(asBean(pool(SERVER.url() + READ_ONLY)));
 
-    books.locked(
-        () ->
-            assertThat(replica.queryForList("SELECT token FROM holdfast_fence", Long.class))
-                .containsExactly(FencingToken.current().value()));
+    books.locked(() ->
+        assertThat(replica.queryForList("SELECT token FROM holdfast_fence", Long.class))
+            .containsExactly(FencingToken.current().value()));
   }
 
   /** Spring's usual way to send read-only transactions to a replica, with pools of one. */
@@ -402,12 +385,11 @@ class PostgresFencedTransactionIT extends RandomProgramContract {
   void readFromTheReplicaOfASecondDatabase_claimsItsPrimary() {
     JdbcTemplate replica = new JdbcTemplate(asBean(pool(archiveUrl() + READ_ONLY)));
 
-    books.locked(
-        () -> {
-          books.entries();
-          assertThat(replica.queryForList("SELECT token FROM holdfast_fence", Long.class))
-              .contains(FencingToken.current().value());
-        });
+    books.locked(() -> {
+      books.entries();
+      assertThat(replica.queryForList("SELECT token FROM holdfast_fence", Long.class))
+          .contains(FencingToken.current().value());
+    });
   }
 
   @Test
@@ -504,13 +486,12 @@ class PostgresFencedTransactionIT extends RandomProgramContract {
     jdbc.execute("CREATE TABLE numbered (id SERIAL)");
     KeyHolder keys = new GeneratedKeyHolder();
 
-    books.locked(
-        () ->
-            jdbc.update(
-                connection ->
-                    connection.prepareStatement(
-                        "INSERT INTO numbered DEFAULT VALUES", Statement.RETURN_GENERATED_KEYS),
-                keys));
+    books.locked(() ->
+        jdbc.update(
+            connection ->
+                connection.prepareStatement(
+                    "INSERT INTO numbered DEFAULT VALUES", Statement.RETURN_GENERATED_KEYS),
+            keys));
 
     assertThat(keys.getKey()).isEqualTo(1);
   }
@@ -533,12 +514,11 @@ class PostgresFencedTransactionIT extends RandomProgramContract {
     jdbc.execute("CREATE SCHEMA reports CREATE TABLE report (id INT)");
     JdbcTemplate reports = new JdbcTemplate(asBean(pool(SERVER.url() + "&currentSchema=reports")));
 
-    books.locked(
-        () -> {
-          assertThat(reports.queryForList("SELECT * FROM report")).isEmpty();
-          assertThatThrownBy(() -> reports.update("INSERT INTO report VALUES (1)"))
-              .hasStackTraceContaining("CREATE TABLE IF NOT EXISTS holdfast_fence");
-        });
+    books.locked(() -> {
+      assertThat(reports.queryForList("SELECT * FROM report")).isEmpty();
+      assertThatThrownBy(() -> reports.update("INSERT INTO report VALUES (1)"))
+          .hasStackTraceContaining("CREATE TABLE IF NOT EXISTS holdfast_fence");
+    });
 
     assertThat(output).contains("Books.locked is fenced, but reads from a database without");
   }
@@ -551,10 +531,9 @@ class PostgresFencedTransactionIT extends RandomProgramContract {
     }
 
     try {
-      books.locked(
-          () ->
-              assertThat(replica.queryForList("SELECT token FROM holdfast_fence", Long.class))
-                  .containsExactly(FencingToken.current().value()));
+      books.locked(() ->
+          assertThat(replica.queryForList("SELECT token FROM holdfast_fence", Long.class))
+              .containsExactly(FencingToken.current().value()));
     } finally {
       claims.primaries(List.of(ledger));
     }

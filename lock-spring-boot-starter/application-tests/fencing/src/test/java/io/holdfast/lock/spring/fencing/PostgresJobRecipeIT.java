@@ -187,15 +187,13 @@ class PostgresJobRecipeIT {
       context.refresh();
       await()
           .atMost(Duration.ofSeconds(90))
-          .until(
-              () -> {
-                JobReport.Run last =
-                    context.getBean(DistributedJobs.class).reports().get(0).lastRun();
-                return last != null
-                    && last.instance().contains(owner)
-                    && last.result() != Result.RUNNING
-                    && scheduler.getActiveCount() == 0;
-              });
+          .until(() -> {
+            JobReport.Run last = context.getBean(DistributedJobs.class).reports().get(0).lastRun();
+            return last != null
+                && last.instance().contains(owner)
+                && last.result() != Result.RUNNING
+                && scheduler.getActiveCount() == 0;
+          });
     }
   }
 }

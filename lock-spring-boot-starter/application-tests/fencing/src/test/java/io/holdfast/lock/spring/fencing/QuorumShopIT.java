@@ -174,13 +174,12 @@ class QuorumShopIT {
   }
 
   private Future<?> repeat(String name, Runnable call) {
-    return threads.submit(
-        () -> {
-          while (!isOver) {
-            call.run();
-            calls.computeIfAbsent(name, any -> new LongAdder()).increment();
-          }
-        });
+    return threads.submit(() -> {
+      while (!isOver) {
+        call.run();
+        calls.computeIfAbsent(name, any -> new LongAdder()).increment();
+      }
+    });
   }
 
   /** Freezes a master, or restarts it from a snapshot or empty. The job runs once meanwhile. */

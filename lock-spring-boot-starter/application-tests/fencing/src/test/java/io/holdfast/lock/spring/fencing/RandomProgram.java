@@ -226,14 +226,13 @@ final class RandomProgram {
         case OWN_TRANSACTION, ENDED_BY_AUTO_COMMIT -> runOnOwnConnection(block, written);
         default ->
             template(block.scope())
-                .executeWithoutResult(
-                    status -> {
-                      boolean isAlone = block.scope() == Scope.NOT_SUPPORTED;
-                      run(block.steps(), isAlone ? outcome.committed() : written);
-                      if (block.rollsBack()) {
-                        status.setRollbackOnly();
-                      }
-                    });
+                .executeWithoutResult(status -> {
+                  boolean isAlone = block.scope() == Scope.NOT_SUPPORTED;
+                  run(block.steps(), isAlone ? outcome.committed() : written);
+                  if (block.rollsBack()) {
+                    status.setRollbackOnly();
+                  }
+                });
       }
       if (!block.rollsBack()) {
         boolean joins = block.scope() == Scope.REQUIRED || block.scope() == Scope.SAVEPOINT;

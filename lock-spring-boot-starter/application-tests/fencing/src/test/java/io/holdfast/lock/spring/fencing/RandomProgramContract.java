@@ -153,13 +153,12 @@ abstract class RandomProgramContract extends LateClaimContract {
     private void addOne() {
       newerRead.complete(balances());
       olderEnd.join();
-      books.inNewTransaction(
-          () -> {
-            for (int id = 0; id < RandomProgram.ACCOUNTS; id++) {
-              jdbc.update(
-                  "UPDATE account SET balance = ? WHERE id = ?", newerRead.join().get(id) + 1, id);
-            }
-          });
+      books.inNewTransaction(() -> {
+        for (int id = 0; id < RandomProgram.ACCOUNTS; id++) {
+          jdbc.update(
+              "UPDATE account SET balance = ? WHERE id = ?", newerRead.join().get(id) + 1, id);
+        }
+      });
     }
   }
 
@@ -265,9 +264,8 @@ abstract class RandomProgramContract extends LateClaimContract {
           .pollDelay(Duration.ZERO)
           .pollInterval(Duration.ofMillis(2))
           .atMost(Duration.ofMinutes(1))
-          .until(
-              () ->
-                  isDone.getAsBoolean() || jdbc.queryForObject(waitingSessions(), Long.class) > 0);
+          .until(() ->
+              isDone.getAsBoolean() || jdbc.queryForObject(waitingSessions(), Long.class) > 0);
     }
   }
 

@@ -29,11 +29,10 @@ abstract class AcceptedMistakesContract {
   }
 
   private static void order(BankApplication app) {
-    app.bank.inTransaction(
-        () -> {
-          withLock(app, "cache:1");
-          withLock(app, "stock:1");
-        });
+    app.bank.inTransaction(() -> {
+      withLock(app, "cache:1");
+      withLock(app, "stock:1");
+    });
   }
 
   private List<Finding> findings() {
@@ -54,10 +53,9 @@ abstract class AcceptedMistakesContract {
 
     assertThat(found)
         .hasSize(2)
-        .allSatisfy(
-            each ->
-                assertThat(each.problem())
-                    .containsPattern("\\.order\\(AcceptedMistakesContract.java:\\d+\\)"));
+        .allSatisfy(each ->
+            assertThat(each.problem())
+                .containsPattern("\\.order\\(AcceptedMistakesContract.java:\\d+\\)"));
     assertThat(found).extracting(Finding::id).containsExactly("cache:*", "stock:*");
   }
 

@@ -43,12 +43,11 @@ class AfterCommitTest {
   static void start() {
     app = new BankApplication(URL, Access.JPA);
     app.context.addApplicationListener(
-        TransactionalApplicationListener.forPayload(
-            payload -> {
-              if (payload instanceof Runnable work) {
-                work.run();
-              }
-            }));
+        TransactionalApplicationListener.forPayload(payload -> {
+          if (payload instanceof Runnable work) {
+            work.run();
+          }
+        }));
   }
 
   @AfterAll
@@ -91,11 +90,10 @@ class AfterCommitTest {
   /** The end of the first method makes Spring forget the transaction, which is still bound. */
   @Test
   void writer_afterAnotherTransactionalMethod_isRefused(CapturedOutput log) {
-    inListener(
-        () -> {
-          bank.readOnly(app::balance);
-          lockedDeposit();
-        });
+    inListener(() -> {
+      bank.readOnly(app::balance);
+      lockedDeposit();
+    });
 
     assertThat(log).contains(REFUSAL);
   }
@@ -162,11 +160,10 @@ class AfterCommitTest {
           }
         };
 
-    bank.inTransaction(
-        () -> {
-          app.deposit();
-          entities.unwrap(Session.class).addEventListeners(onFlush);
-        });
+    bank.inTransaction(() -> {
+      app.deposit();
+      entities.unwrap(Session.class).addEventListeners(onFlush);
+    });
 
     assertThat(List.of(app.balance(1), app.balance(2))).containsExactly(1, 7);
   }
@@ -187,10 +184,9 @@ class AfterCommitTest {
         };
 
     assertThatIllegalStateException()
-        .isThrownBy(
-            () ->
-                bank.inTransaction(
-                    () -> TransactionSynchronizationManager.registerSynchronization(first)))
+        .isThrownBy(() ->
+            bank.inTransaction(
+                () -> TransactionSynchronizationManager.registerSynchronization(first)))
         .withMessageContaining("write-after-commit");
   }
 }

@@ -149,11 +149,10 @@ final class BankApplication implements AutoCloseable {
   }
 
   void reset() {
-    bank.inTransaction(
-        () -> {
-          jdbc.update("DELETE FROM account");
-          jdbc.update("INSERT INTO account VALUES (1, 0), (2, 0)");
-        });
+    bank.inTransaction(() -> {
+      jdbc.update("DELETE FROM account");
+      jdbc.update("INSERT INTO account VALUES (1, 0), (2, 0)");
+    });
   }
 
   int balance() {

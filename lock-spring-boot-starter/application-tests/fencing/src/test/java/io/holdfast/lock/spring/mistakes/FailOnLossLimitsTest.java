@@ -130,9 +130,8 @@ class FailOnLossLimitsTest {
 
   @Test
   void readOnlyTransactionThatWrites_rollsBack() {
-    assertRolledBack(
-        () ->
-            bank.onlyFailingOnLoss(() -> bank.readOnly(FailOnLossLimitsTest::depositAndLoseLock)));
+    assertRolledBack(() ->
+        bank.onlyFailingOnLoss(() -> bank.readOnly(FailOnLossLimitsTest::depositAndLoseLock)));
   }
 
   @Test
@@ -180,22 +179,19 @@ class FailOnLossLimitsTest {
 
   @Test
   void readOnlyTransactionOfTheCallerThatWrites_rollsBack() {
-    assertRolledBack(
-        () ->
-            bank.readOnly(
-                () -> {
-                  bank.failingOnLoss(app::deposit);
-                  app.loseLock();
-                }));
+    assertRolledBack(() ->
+        bank.readOnly(() -> {
+          bank.failingOnLoss(app::deposit);
+          app.loseLock();
+        }));
   }
 
   @Test
   void readOnlyTransaction_afterACommit_doesNotFailTheCall() {
-    bank.onlyFailingOnLoss(
-        () -> {
-          bank.inTransaction(app::deposit);
-          bank.readOnly(app::loseLock);
-        });
+    bank.onlyFailingOnLoss(() -> {
+      bank.inTransaction(app::deposit);
+      bank.readOnly(app::loseLock);
+    });
 
     assertThat(app.balance()).isOne();
   }
@@ -207,17 +203,16 @@ class FailOnLossLimitsTest {
     reader.setPropagationBehavior(TransactionTemplate.PROPAGATION_REQUIRES_NEW);
     reader.setReadOnly(true);
 
-    bank.failingOnLoss(
-        () -> {
-          app.deposit();
-          TransactionSynchronizationManager.registerSynchronization(
-              new TransactionSynchronization() {
-                @Override
-                public void afterCommit() {
-                  reader.executeWithoutResult(status -> app.loseLock());
-                }
-              });
-        });
+    bank.failingOnLoss(() -> {
+      app.deposit();
+      TransactionSynchronizationManager.registerSynchronization(
+          new TransactionSynchronization() {
+            @Override
+            public void afterCommit() {
+              reader.executeWithoutResult(status -> app.loseLock());
+            }
+          });
+    });
 
     assertThat(app.balance()).isOne();
   }

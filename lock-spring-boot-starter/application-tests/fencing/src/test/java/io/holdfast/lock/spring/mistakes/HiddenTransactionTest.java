@@ -109,12 +109,11 @@ class HiddenTransactionTest {
   }
 
   private void assertSeesARival(Runnable deposit) {
-    bank.supporting(
-        () -> {
-          app.balance();
-          app.jdbc.update("UPDATE account SET balance = 10");
-          deposit.run();
-        });
+    bank.supporting(() -> {
+      app.balance();
+      app.jdbc.update("UPDATE account SET balance = 10");
+      deposit.run();
+    });
     assertThat(app.balance()).isEqualTo(11);
   }
 
@@ -134,13 +133,12 @@ class HiddenTransactionTest {
 
   @Test
   void permittedCall_behindABroker_keepsItsLockUntilTheDatabaseCommits() {
-    bank.inTransaction(
-        () -> {
-          inBroker(() -> bank.permitted(app::deposit)).run();
-          assertThat(isLocked()).isTrue();
-          inBroker(() -> bank.permitted(app::deposit)).run();
-          bank.permitted(app::deposit);
-        });
+    bank.inTransaction(() -> {
+      inBroker(() -> bank.permitted(app::deposit)).run();
+      assertThat(isLocked()).isTrue();
+      inBroker(() -> bank.permitted(app::deposit)).run();
+      bank.permitted(app::deposit);
+    });
 
     assertThat(app.balance()).isEqualTo(3);
     assertThat(isLocked()).isFalse();
@@ -148,11 +146,10 @@ class HiddenTransactionTest {
 
   @Test
   void permittedCall_inAMethodThatJoinsBehindABroker_keepsItsLockToo() {
-    bank.inTransaction(
-        () -> {
-          inBroker(() -> bank.inTransaction(() -> bank.permitted(app::deposit))).run();
-          assertThat(isLocked()).isTrue();
-        });
+    bank.inTransaction(() -> {
+      inBroker(() -> bank.inTransaction(() -> bank.permitted(app::deposit))).run();
+      assertThat(isLocked()).isTrue();
+    });
 
     assertThat(isLocked()).isFalse();
   }
@@ -160,13 +157,11 @@ class HiddenTransactionTest {
   @Test
   void lossOfALockThatIsKeptBehindABroker_rollsBack() {
     assertThatExceptionOfType(LeaseLostException.class)
-        .isThrownBy(
-            () ->
-                bank.inTransaction(
-                    () -> {
-                      inBroker(() -> bank.permitted(app::deposit)).run();
-                      app.loseLock();
-                    }));
+        .isThrownBy(() ->
+            bank.inTransaction(() -> {
+              inBroker(() -> bank.permitted(app::deposit)).run();
+              app.loseLock();
+            }));
 
     assertThat(app.balance()).isZero();
   }

@@ -90,11 +90,10 @@ class LocksInCodeTest {
     for (int i = 0; i < 3; i++) {
       Lock each = locks.reentrantLock("order:" + i);
       template()
-          .executeWithoutResult(
-              status -> {
-                each.lock();
-                each.unlock();
-              });
+          .executeWithoutResult(status -> {
+            each.lock();
+            each.unlock();
+          });
     }
 
     assertThat(output)
@@ -185,44 +184,40 @@ class LocksInCodeTest {
   @Test
   void unlock_inBeforeCompletion_isReported() {
     lock.lock();
-    assertReported(
-        () -> {
-          TransactionSynchronizationManager.registerSynchronization(
-              new TransactionSynchronization() {
-                @Override
-                public void beforeCompletion() {
-                  lock.unlock();
-                }
-              });
-        });
+    assertReported(() -> {
+      TransactionSynchronizationManager.registerSynchronization(
+          new TransactionSynchronization() {
+            @Override
+            public void beforeCompletion() {
+              lock.unlock();
+            }
+          });
+    });
   }
 
   @Test
   void unlock_inAfterCompletion_isRight() {
     lock.lock();
-    commit(
-        () -> {
-          TransactionSynchronizationManager.registerSynchronization(
-              new TransactionSynchronization() {
-                @Override
-                public void afterCompletion(int status) {
-                  lock.unlock();
-                }
-              });
-        });
+    commit(() -> {
+      TransactionSynchronizationManager.registerSynchronization(
+          new TransactionSynchronization() {
+            @Override
+            public void afterCompletion(int status) {
+              lock.unlock();
+            }
+          });
+    });
 
     assertThat(places()).isEmpty();
   }
 
   @Test
   void lockAndUnlock_inAfterCommit_areRight() {
-    commit(
-        () ->
-            afterCommit(
-                () -> {
-                  lock.lock();
-                  lock.unlock();
-                }));
+    commit(() ->
+        afterCommit(() -> {
+          lock.lock();
+          lock.unlock();
+        }));
 
     assertThat(places()).isEmpty();
   }
@@ -238,11 +233,10 @@ class LocksInCodeTest {
   void unlock_beforeARollback_isNotReported() {
     lock.lock();
     template()
-        .executeWithoutResult(
-            status -> {
-              lock.unlock();
-              status.setRollbackOnly();
-            });
+        .executeWithoutResult(status -> {
+          lock.unlock();
+          status.setRollbackOnly();
+        });
 
     assertThat(places()).isEmpty();
   }
@@ -252,11 +246,10 @@ class LocksInCodeTest {
     under(
         lock,
         () ->
-            commit(
-                () -> {
-                  lock.lock();
-                  lock.unlock();
-                }));
+            commit(() -> {
+              lock.lock();
+              lock.unlock();
+            }));
 
     assertThat(places()).isEmpty();
   }
@@ -264,12 +257,11 @@ class LocksInCodeTest {
   @Test
   void closeAfterReleaseAfter_isRight() throws InterruptedException {
     Lease lease = locks.lock("kept").acquire();
-    commit(
-        () -> {
-          try (lease) {
-            lease.releaseAfter(Duration.ofHours(1));
-          }
-        });
+    commit(() -> {
+      try (lease) {
+        lease.releaseAfter(Duration.ofHours(1));
+      }
+    });
 
     assertThat(places()).isEmpty();
   }
@@ -289,9 +281,8 @@ class LocksInCodeTest {
   @Test
   void tryReserve_isRight() {
     assertThat(
-            commit(
-                () ->
-                    assertThat(locks.lock("seat").tryReserve("ann", Duration.ofHours(1))).isTrue()))
+            commit(() ->
+                assertThat(locks.lock("seat").tryReserve("ann", Duration.ofHours(1))).isTrue()))
         .isEmpty();
   }
 
@@ -349,17 +340,15 @@ class LocksInCodeTest {
   void asynchronousMultiLock_thatGivesUpItsFirstPart_isRight() throws InterruptedException {
     locks
         .lock("b")
-        .withLease(
-            held ->
-                commit(
-                    () ->
-                        assertThat(
-                                locks
-                                    .multiLock(List.of("a", "b"))
-                                    .tryAcquireAsync(Duration.ZERO)
-                                    .toCompletableFuture()
-                                    .join())
-                            .isEmpty()));
+        .withLease(held ->
+            commit(() ->
+                assertThat(
+                        locks
+                            .multiLock(List.of("a", "b"))
+                            .tryAcquireAsync(Duration.ZERO)
+                            .toCompletableFuture()
+                            .join())
+                    .isEmpty()));
 
     assertThat(places()).isEmpty();
   }
@@ -379,11 +368,8 @@ class LocksInCodeTest {
             lenient.loseLock();
           };
 
-      assertThatThrownBy(
-              () ->
-                  under(
-                      lenient.locks.reentrantLock("account"),
-                      () -> lenient.bank.inTransaction(work)))
+      assertThatThrownBy(() ->
+              under(lenient.locks.reentrantLock("account"), () -> lenient.bank.inTransaction(work)))
           .isInstanceOf(LeaseLostException.class);
 
       assertThat(lenient.balance()).isOne();
@@ -406,17 +392,15 @@ class LocksInCodeTest {
 
   @Test
   void releasedLease_isNotKeptByItsTransaction() {
-    commit(
-        () -> {
-          WeakReference<Lease> released = new WeakReference<>(acquireAndRelease());
-          await()
-              .atMost(Duration.ofMinutes(1))
-              .until(
-                  () -> {
-                    System.gc();
-                    return released.get() == null;
-                  });
-        });
+    commit(() -> {
+      WeakReference<Lease> released = new WeakReference<>(acquireAndRelease());
+      await()
+          .atMost(Duration.ofMinutes(1))
+          .until(() -> {
+            System.gc();
+            return released.get() == null;
+          });
+    });
   }
 
   private Lease acquireAndRelease() throws InterruptedException {
@@ -446,10 +430,9 @@ class LocksInCodeTest {
           app.deposit();
           bank.inNewTransaction(() -> {});
           await()
-              .until(
-                  () ->
-                      locks.admin().localLeases().stream()
-                          .noneMatch(held -> held.lockName().equals("fixed")));
+              .until(() ->
+                  locks.admin().localLeases().stream()
+                      .noneMatch(held -> held.lockName().equals("fixed")));
         };
 
     assertThatThrownBy(() -> underAFixedLease(() -> bank.inTransaction(slow)))

@@ -91,11 +91,10 @@ abstract class MistakesContract {
         };
 
     List<Finding> found =
-        app.findingsOf(
-            () -> {
-              transaction.accept(afterBalance(startSecond));
-              second.get().join();
-            });
+        app.findingsOf(() -> {
+          transaction.accept(afterBalance(startSecond));
+          second.get().join();
+        });
 
     assertThat(found).isEmpty();
     assertThat(app.balance()).isEqualTo(2);
@@ -148,11 +147,10 @@ abstract class MistakesContract {
     assertRefused(
         "release-before-commit",
         () ->
-            bank.inTransaction(
-                () -> {
-                  app.deposit();
-                  lock.unlock();
-                }));
+            bank.inTransaction(() -> {
+              app.deposit();
+              lock.unlock();
+            }));
   }
 
   @Test
@@ -309,46 +307,38 @@ abstract class MistakesContract {
 
   @Test
   void failOnLoss_lossAfterTheCall_rollsBackTheCallersTransaction() {
-    assertRolledBack(
-        () ->
-            bank.inTransaction(
-                () -> {
-                  bank.failingOnLoss(app::deposit);
-                  app.loseLock();
-                }));
+    assertRolledBack(() ->
+        bank.inTransaction(() -> {
+          bank.failingOnLoss(app::deposit);
+          app.loseLock();
+        }));
   }
 
   @Test
   void failOnLoss_lossAfterTheCommit_doesNotFail() {
-    assertDeposits(
-        () ->
-            bank.failingOnLoss(
-                () -> {
-                  app.deposit();
-                  afterCommit(app::loseLock);
-                }));
+    assertDeposits(() ->
+        bank.failingOnLoss(() -> {
+          app.deposit();
+          afterCommit(app::loseLock);
+        }));
   }
 
   @Test
   void failOnLoss_lossAfterItsOwnTransaction_doesNotFailTheCaller() {
-    assertDeposits(
-        () ->
-            bank.inTransaction(
-                () -> {
-                  bank.failingOnLossInNewTransaction(app::deposit);
-                  app.loseLock();
-                }));
+    assertDeposits(() ->
+        bank.inTransaction(() -> {
+          bank.failingOnLossInNewTransaction(app::deposit);
+          app.loseLock();
+        }));
   }
 
   @Test
   void failOnLoss_lossAfterAReadOnlyTransaction_fails() {
-    assertRolledBack(
-        () ->
-            bank.onlyFailingOnLoss(
-                () -> {
-                  bank.readOnly(app::balance);
-                  app.loseLock();
-                }));
+    assertRolledBack(() ->
+        bank.onlyFailingOnLoss(() -> {
+          bank.readOnly(app::balance);
+          app.loseLock();
+        }));
   }
 
   /** Returns the steps that a catch block has completed after a refused commit. */

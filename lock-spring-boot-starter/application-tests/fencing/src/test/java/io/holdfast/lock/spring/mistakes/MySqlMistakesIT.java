@@ -131,10 +131,9 @@ class MySqlMistakesIT {
           };
 
       app.bank.inTransaction(
-          app.afterARead(
-              () -> {
-                app.jdbc.execute(stream);
-              }));
+          app.afterARead(() -> {
+            app.jdbc.execute(stream);
+          }));
 
       assertThat(app.findings()).isEmpty();
     }

@@ -166,11 +166,10 @@ class OutdatedEntityTest {
             "holdfast.lock.redis.connect-timeout=2m",
             "spring.jpa.open-in-view=false")
         .withUserConfiguration(Application.class)
-        .run(
-            context -> {
-              context.getBean(Stock.class).deliver();
-              assertThat(order(context, "find")).isEqualTo("false");
-            });
+        .run(context -> {
+          context.getBean(Stock.class).deliver();
+          assertThat(order(context, "find")).isEqualTo("false");
+        });
   }
 
   @ParameterizedTest

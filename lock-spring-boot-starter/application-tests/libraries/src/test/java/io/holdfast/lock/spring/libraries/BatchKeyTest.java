@@ -62,37 +62,33 @@ class BatchKeyTest extends LockFixture {
 
   @Test
   void chunk_failsTheCall() {
-    run(
-        service ->
-            assertThatThrownBy(() -> service.whole(chunk, "a:1"))
-                .hasMessageContainingAll(
-                    "Service.whole is a Chunk, " + WARNING,
-                    "as in #{#chunk.items} or #{#chunk.items.![id]}"));
+    run(service ->
+        assertThatThrownBy(() -> service.whole(chunk, "a:1"))
+            .hasMessageContainingAll(
+                "Service.whole is a Chunk, " + WARNING,
+                "as in #{#chunk.items} or #{#chunk.items.![id]}"));
   }
 
   @Test
   void page_failsTheCall() {
-    run(
-        service ->
-            assertThatThrownBy(() -> service.whole(page, "a:1"))
-                .hasMessageContaining("Service.whole is a PageImpl, " + WARNING));
+    run(service ->
+        assertThatThrownBy(() -> service.whole(page, "a:1"))
+            .hasMessageContaining("Service.whole is a PageImpl, " + WARNING));
   }
 
   @Test
   void pageInAnExpressionOfAReactiveMethod_failsTheCall() {
-    run(
-        service ->
-            assertThatThrownBy(() -> service.reactive(new Request(page)).block())
-                .hasMessageContainingAll(WARNING, "as in #{#request.page.content}"));
+    run(service ->
+        assertThatThrownBy(() -> service.reactive(new Request(page)).block())
+            .hasMessageContainingAll(WARNING, "as in #{#request.page.content}"));
   }
 
   @Test
   void advisedKeys_lockEachItemWithoutAWarning(CapturedOutput log) {
-    run(
-        service -> {
-          assertThat(service.items(chunk, "a:2")).isTrue();
-          assertThat(service.content(page, "a:2")).isTrue();
-        });
+    run(service -> {
+      assertThat(service.items(chunk, "a:2")).isTrue();
+      assertThat(service.content(page, "a:2")).isTrue();
+    });
 
     assertThat(log).doesNotContain(WARNING);
   }
@@ -101,12 +97,11 @@ class BatchKeyTest extends LockFixture {
   void pathAndJsonNode_areOneKeyWithoutAWarning(CapturedOutput log) {
     Path path = Path.of("reports", "may");
 
-    run(
-        service -> {
-          assertThat(service.whole(path, "a:" + path)).isTrue();
-          assertThat(service.whole(JsonNodeFactory.instance.arrayNode().add(1).add(2), "a:[1,2]"))
-              .isTrue();
-        });
+    run(service -> {
+      assertThat(service.whole(path, "a:" + path)).isTrue();
+      assertThat(service.whole(JsonNodeFactory.instance.arrayNode().add(1).add(2), "a:[1,2]"))
+          .isTrue();
+    });
 
     assertThat(log).doesNotContain(WARNING);
   }

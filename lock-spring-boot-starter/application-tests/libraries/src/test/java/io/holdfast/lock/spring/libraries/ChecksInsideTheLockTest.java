@@ -81,11 +81,10 @@ class ChecksInsideTheLockTest extends LockFixture {
   private static void whileRedisIsDown(Consumer<Prices> test) {
     InMemoryRedis redis = InMemoryRedis.start();
     withChecks(redis)
-        .run(
-            context -> {
-              redis.close();
-              asClerk(test, context.getBean(Prices.class));
-            });
+        .run(context -> {
+          redis.close();
+          asClerk(test, context.getBean(Prices.class));
+        });
   }
 
   private static void asClerk(Consumer<Prices> test, Prices prices) {
@@ -100,10 +99,8 @@ class ChecksInsideTheLockTest extends LockFixture {
 
   @Test
   void lockedMethod_deniesTheCaller() {
-    whileRedisIsUp(
-        prices ->
-            assertThatThrownBy(() -> prices.set("gold", 1))
-                .isInstanceOf(AccessDeniedException.class));
+    whileRedisIsUp(prices ->
+        assertThatThrownBy(() -> prices.set("gold", 1)).isInstanceOf(AccessDeniedException.class));
   }
 
   @Test
@@ -113,18 +110,16 @@ class ChecksInsideTheLockTest extends LockFixture {
 
   @Test
   void fallback_withTheAnnotation_deniesTheCaller() {
-    whileRedisIsDown(
-        prices ->
-            assertThatThrownBy(() -> prices.setChecked("gold", 1))
-                .isInstanceOf(AccessDeniedException.class));
+    whileRedisIsDown(prices ->
+        assertThatThrownBy(() -> prices.setChecked("gold", 1))
+            .isInstanceOf(AccessDeniedException.class));
   }
 
   @Test
   void lockedMethod_rejectsAnInvalidArgument() {
-    whileRedisIsUp(
-        prices ->
-            assertThatThrownBy(() -> prices.set("tea", -1))
-                .isInstanceOf(ConstraintViolationException.class));
+    whileRedisIsUp(prices ->
+        assertThatThrownBy(() -> prices.set("tea", -1))
+            .isInstanceOf(ConstraintViolationException.class));
   }
 
   @Test
@@ -134,30 +129,27 @@ class ChecksInsideTheLockTest extends LockFixture {
 
   @Test
   void fallback_withTheConstraint_rejectsAnInvalidArgument() {
-    whileRedisIsDown(
-        prices ->
-            assertThatThrownBy(() -> prices.setChecked("tea", -1))
-                .isInstanceOf(ConstraintViolationException.class));
+    whileRedisIsDown(prices ->
+        assertThatThrownBy(() -> prices.setChecked("tea", -1))
+            .isInstanceOf(ConstraintViolationException.class));
   }
 
   @ParameterizedTest
   @NullSource
   @ValueSource(strings = " ")
   void badKey_failsBeforeValidation(String item) {
-    whileRedisIsUp(
-        prices ->
-            assertThatThrownBy(() -> prices.set(item, 1))
-                .isInstanceOf(IllegalArgumentException.class)
-                .hasMessageContaining("lock key"));
+    whileRedisIsUp(prices ->
+        assertThatThrownBy(() -> prices.set(item, 1))
+            .isInstanceOf(IllegalArgumentException.class)
+            .hasMessageContaining("lock key"));
   }
 
   @ParameterizedTest
   @NullSource
   @ValueSource(strings = " ")
   void badArgument_outsideTheKey_failsValidation(String item) {
-    whileRedisIsUp(
-        prices ->
-            assertThatThrownBy(() -> prices.setChecked(item, 1))
-                .isInstanceOf(ConstraintViolationException.class));
+    whileRedisIsUp(prices ->
+        assertThatThrownBy(() -> prices.setChecked(item, 1))
+            .isInstanceOf(ConstraintViolationException.class));
   }
 }

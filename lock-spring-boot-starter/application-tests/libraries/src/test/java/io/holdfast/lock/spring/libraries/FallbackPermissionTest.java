@@ -60,11 +60,10 @@ class FallbackPermissionTest extends LockFixture {
     bare()
         .withPropertyValues("holdfast.lock.redis.uri=" + redis.uri())
         .withUserConfiguration(Aspects.class, Unordered.class, bean)
-        .run(
-            context -> {
-              redis.close();
-              test.accept(context.getBean(bean));
-            });
+        .run(context -> {
+          redis.close();
+          test.accept(context.getBean(bean));
+        });
   }
 
   @Test

@@ -47,10 +47,8 @@ class GroovyClassTest extends LockFixture {
     withClass(
             "name = 'order', key = '#{#id}'",
             "boolean pay(String id) { LockFixture.isFree('order:' + id) }\n" + properties)
-        .run(
-            context ->
-                assertThat(evaluate("orders.pay('7')", context.getBean("orders")))
-                    .isEqualTo(false));
+        .run(context ->
+            assertThat(evaluate("orders.pay('7')", context.getBean("orders"))).isEqualTo(false));
   }
 
   @Test
@@ -58,10 +56,8 @@ class GroovyClassTest extends LockFixture {
     withClass(
             "name = 'order', key = '#{#id}'",
             "boolean pay(String id, int amount = 1) { LockFixture.isFree('order:' + id) }")
-        .run(
-            context ->
-                assertThat(evaluate("orders.pay('7')", context.getBean("orders")))
-                    .isEqualTo(false));
+        .run(context ->
+            assertThat(evaluate("orders.pay('7')", context.getBean("orders"))).isEqualTo(false));
   }
 
   @Test
@@ -74,22 +70,20 @@ class GroovyClassTest extends LockFixture {
   @Test
   void metaClass_needsNoLock() {
     withClass("name = 'orders', waitTime = '0s'", "void pay() {}")
-        .run(
-            context -> {
-              try (Lease elsewhere = holdElsewhere("orders")) {
-                assertThat(((GroovyObject) context.getBean("orders")).getMetaClass()).isNotNull();
-                assertThat(elsewhere.isHeld()).isTrue();
-              }
-            });
+        .run(context -> {
+          try (Lease elsewhere = holdElsewhere("orders")) {
+            assertThat(((GroovyObject) context.getBean("orders")).getMetaClass()).isNotNull();
+            assertThat(elsewhere.isHeld()).isTrue();
+          }
+        });
   }
 
   @Test
   void dynamicCall_ofAClassWithoutAKey_isLocked() {
     withClass("'orders'", "boolean pay() { LockFixture.isFree('orders') }")
-        .run(
-            context -> {
-              GroovyObject orders = (GroovyObject) context.getBean("orders");
-              assertThat(orders.invokeMethod("pay", new Object[0])).isEqualTo(false);
-            });
+        .run(context -> {
+          GroovyObject orders = (GroovyObject) context.getBean("orders");
+          assertThat(orders.invokeMethod("pay", new Object[0])).isEqualTo(false);
+        });
   }
 }

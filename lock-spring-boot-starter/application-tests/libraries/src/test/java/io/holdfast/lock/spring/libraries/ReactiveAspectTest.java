@@ -52,10 +52,9 @@ class ReactiveAspectTest extends LockFixture {
   void aspect_getsItsArgumentsAndItsJoinPoint() {
     application()
         .withUserConfiguration(Aspects.class, Audit.class, Orders.class)
-        .run(
-            context -> {
-              assertThat(context.getBean(Orders.class).place().block()).isEqualTo("placed");
-              assertThat(context.getBean(Audit.class).seen).containsExactly("audited", "place");
-            });
+        .run(context -> {
+          assertThat(context.getBean(Orders.class).place().block()).isEqualTo("placed");
+          assertThat(context.getBean(Audit.class).seen).containsExactly("audited", "place");
+        });
   }
 }

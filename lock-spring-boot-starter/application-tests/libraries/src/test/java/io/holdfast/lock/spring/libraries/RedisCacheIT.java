@@ -151,30 +151,28 @@ class RedisCacheIT extends LockFixture {
   void ownWriter_isKept_andReleasesTheLockBeforeThePutArrives(CapturedOutput log) {
     byDefault
         .withUserConfiguration(OwnWriter.class)
-        .run(
-            context -> {
-              counter(context).set(1); // Connects.
-              server.stop();
-              try {
-                counter(context).set(2);
+        .run(context -> {
+          counter(context).set(1); // Connects.
+          server.stop();
+          try {
+            counter(context).set(2);
 
-                assertThat(isFree("counter")).isTrue();
-              } finally {
-                server.resume();
-              }
-            });
+            assertThat(isFree("counter")).isTrue();
+          } finally {
+            server.resume();
+          }
+        });
 
     assertThat(log.getAll()).containsOnlyOnce(WARNING);
   }
 
   @Test
   void byDefault_putLosesNoUpdate(CapturedOutput log) {
-    byDefault.run(
-        context -> {
-          onAllThreads(i -> counter(context).put());
+    byDefault.run(context -> {
+      onAllThreads(i -> counter(context).put());
 
-          assertThat(counter(context).stored()).isEqualTo(THREADS * CALLS);
-        });
+      assertThat(counter(context).stored()).isEqualTo(THREADS * CALLS);
+    });
 
     assertThat(log).doesNotContain(WARNING);
   }
@@ -184,38 +182,35 @@ class RedisCacheIT extends LockFixture {
   void byDefault_evictionLosesNoUpdate(CapturedOutput log) {
     byDefault
         .withPropertyValues("spring.cache.redis.enable-statistics=true")
-        .run(
-            context -> {
-              onAllThreads(i -> counter(context).evict());
+        .run(context -> {
+          onAllThreads(i -> counter(context).evict());
 
-              assertThat(counter(context).stored()).isEqualTo(THREADS * CALLS);
-            });
+          assertThat(counter(context).stored()).isEqualTo(THREADS * CALLS);
+        });
 
     assertThat(log).doesNotContain(WARNING);
   }
 
   @Test
   void byDefault_eachValueIsComputedOnce() {
-    byDefault.run(
-        context -> {
-          onAllThreads(order -> counter(context).total(order));
+    byDefault.run(context -> {
+      onAllThreads(order -> counter(context).total(order));
 
-          assertThat(counter(context).stored()).isEqualTo(CALLS);
-        });
+      assertThat(counter(context).stored()).isEqualTo(CALLS);
+    });
   }
 
   @Test
   void ownSerializerAndTimeToLive_areKept(CapturedOutput log) {
     byDefault
         .withUserConfiguration(OwnFormat.class)
-        .run(
-            context -> {
-              counter(context).set(7);
+        .run(context -> {
+          counter(context).set(7);
 
-              StringRedisTemplate redis = context.getBean(StringRedisTemplate.class);
-              assertThat(redis.opsForValue().get("counter::value")).isEqualTo("7");
-              assertThat(redis.getExpire("counter::value")).isBetween(1L, 3_600L);
-            });
+          StringRedisTemplate redis = context.getBean(StringRedisTemplate.class);
+          assertThat(redis.opsForValue().get("counter::value")).isEqualTo("7");
+          assertThat(redis.getExpire("counter::value")).isBetween(1L, 3_600L);
+        });
     assertThat(log).doesNotContain(WARNING);
   }
 
@@ -223,9 +218,8 @@ class RedisCacheIT extends LockFixture {
   void ownManager_withTheAdvisedWriter_causesNoWarning(CapturedOutput log) {
     byDefault
         .withUserConfiguration(FrameworksCode.Caching.class)
-        .run(
-            context ->
-                assertThat(context).doesNotHaveBean(RedisCacheManagerBuilderCustomizer.class));
+        .run(context ->
+            assertThat(context).doesNotHaveBean(RedisCacheManagerBuilderCustomizer.class));
 
     assertThat(log).doesNotContain(WARNING);
   }
@@ -236,11 +230,10 @@ class RedisCacheIT extends LockFixture {
         .withConfiguration(AutoConfigurations.of(CacheAutoConfiguration.class))
         .withUserConfiguration(Application.class)
         .withPropertyValues("spring.cache.type=redis")
-        .run(
-            context ->
-                assertThat(context.getBean(CacheManager.class))
-                    .extracting("cacheWriter.asynchronousWrites")
-                    .isEqualTo(true));
+        .run(context ->
+            assertThat(context.getBean(CacheManager.class))
+                .extracting("cacheWriter.asynchronousWrites")
+                .isEqualTo(true));
   }
 
   static class Prices {
@@ -262,16 +255,15 @@ class RedisCacheIT extends LockFixture {
             ClientResourcesBuilderCustomizer.class,
             () -> resources -> resources.eventLoopGroupProvider(oneThread))
         .withPropertyValues("spring.cache.redis.enable-statistics=true")
-        .run(
-            context -> {
-              StringRedisTemplate redis = context.getBean(StringRedisTemplate.class);
-              Prices prices = context.getBean(Prices.class);
+        .run(context -> {
+          StringRedisTemplate redis = context.getBean(StringRedisTemplate.class);
+          Prices prices = context.getBean(Prices.class);
 
-              assertThat(Flux.range(0, 100).flatMap(prices::price).count().toFuture())
-                  .succeedsWithin(Duration.ofSeconds(20));
+          assertThat(Flux.range(0, 100).flatMap(prices::price).count().toFuture())
+              .succeedsWithin(Duration.ofSeconds(20));
 
-              await().until(() -> redis.hasKey("prices::99"));
-            });
+          await().until(() -> redis.hasKey("prices::99"));
+        });
 
     assertThat(log.getAll()).containsOnlyOnce("background-cache-writes:RedisCacheManager");
   }

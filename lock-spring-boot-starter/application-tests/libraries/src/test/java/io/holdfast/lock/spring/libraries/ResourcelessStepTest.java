@@ -48,22 +48,20 @@ class ResourcelessStepTest extends LockFixture {
   void step_withoutADatabase_mayLock() {
     application()
         .withBean(Bare.Worker.class)
-        .run(
-            context -> {
-              List<String> results = new ArrayList<>();
-              LockClient locks = context.getBean(LockClient.class);
+        .run(context -> {
+          List<String> results = new ArrayList<>();
+          LockClient locks = context.getBean(LockClient.class);
 
-              assertThat(
-                      failuresOf(
-                          () -> {
-                            results.add(context.getBean(Bare.Worker.class).work("1"));
-                            results.add("in code: " + locks.reentrantLock("file").tryLock());
-                            locks.reentrantLock("file").unlock();
-                          }))
-                  .isEmpty();
+          assertThat(
+                  failuresOf(() -> {
+                    results.add(context.getBean(Bare.Worker.class).work("1"));
+                    results.add("in code: " + locks.reentrantLock("file").tryLock());
+                    locks.reentrantLock("file").unlock();
+                  }))
+              .isEmpty();
 
-              assertThat(results).containsExactly("locked", "in code: true");
-            });
+          assertThat(results).containsExactly("locked", "in code: true");
+        });
   }
 
   @Test
@@ -73,14 +71,11 @@ class ResourcelessStepTest extends LockFixture {
             new JdbcTransactionManager(new DriverManagerDataSource("jdbc:h2:mem:")));
     application()
         .withBean(Bare.Worker.class)
-        .run(
-            context ->
-                assertThat(
-                        failuresOf(
-                            () ->
-                                database.execute(
-                                    any -> context.getBean(Bare.Worker.class).work("1"))))
-                    .first(InstanceOfAssertFactories.THROWABLE)
-                    .hasStackTraceContaining("lock-in-transaction"));
+        .run(context ->
+            assertThat(
+                    failuresOf(() ->
+                        database.execute(any -> context.getBean(Bare.Worker.class).work("1"))))
+                .first(InstanceOfAssertFactories.THROWABLE)
+                .hasStackTraceContaining("lock-in-transaction"));
   }
 }

@@ -96,21 +96,20 @@ abstract class SpringBatchContract extends LockFixture {
   @Test
   void lockedWriter_inConcurrentMultiThreadedSteps_losesNoUpdate() {
     addPayments(PAYMENTS);
-    application.run(
-        context -> {
-          Function<StepBuilder, Step> step =
-              steps ->
-                  payments(steps, context)
-                      .processor(payment -> payment)
-                      .taskExecutor(new SimpleAsyncTaskExecutor())
-                      .transactionAttribute(BatchExample.readCommitted())
-                      .build();
+    application.run(context -> {
+      Function<StepBuilder, Step> step =
+          steps ->
+              payments(steps, context)
+                  .processor(payment -> payment)
+                  .taskExecutor(new SimpleAsyncTaskExecutor())
+                  .transactionAttribute(BatchExample.readCommitted())
+                  .build();
 
-          Stream.generate(() -> onNewThread(() -> run(step)))
-              .limit(3)
-              .toList()
-              .forEach(CompletableFuture::join);
-        });
+      Stream.generate(() -> onNewThread(() -> run(step)))
+          .limit(3)
+          .toList()
+          .forEach(CompletableFuture::join);
+    });
 
     assertThat(total()).isEqualTo(3 * PAYMENTS);
   }
@@ -120,24 +119,21 @@ abstract class SpringBatchContract extends LockFixture {
   void updateBetweenPagingReaderAndWriter_survivesOnlyAtReadCommitted(
       boolean isReadCommitted, int total) {
     addPayments(1);
-    application.run(
-        context -> {
-          Runnable update =
-              () -> context.getBean(PaymentWriter.class).write(Chunk.of(new Payment(0, 10)));
-          run(
-              steps ->
-                  payments(steps, context)
-                      .processor(
-                          payment -> {
-                            onNewThread(update).join();
-                            return payment;
-                          })
-                      .transactionAttribute(
-                          isReadCommitted
-                              ? BatchExample.readCommitted()
-                              : new DefaultTransactionAttribute())
-                      .build());
-        });
+    application.run(context -> {
+      Runnable update =
+          () -> context.getBean(PaymentWriter.class).write(Chunk.of(new Payment(0, 10)));
+      run(steps ->
+          payments(steps, context)
+              .processor(payment -> {
+                onNewThread(update).join();
+                return payment;
+              })
+              .transactionAttribute(
+                  isReadCommitted
+                      ? BatchExample.readCommitted()
+                      : new DefaultTransactionAttribute())
+              .build());
+    });
 
     assertThat(total()).isEqualTo(total);
   }
@@ -145,21 +141,15 @@ abstract class SpringBatchContract extends LockFixture {
   @Test
   void emptyChunk_failsTheJobUnlessTheWriterSkipsIt() {
     addPayments(1);
-    application.run(
-        context -> {
-          PaymentWriter locked = context.getBean(PaymentWriter.class);
+    application.run(context -> {
+      PaymentWriter locked = context.getBean(PaymentWriter.class);
 
-          assertThatThrownBy(
-                  () ->
-                      run(
-                          steps ->
-                              payments(steps, context)
-                                  .processor(payment -> null)
-                                  .writer(locked)
-                                  .build()))
-              .hasMessageContaining("Unable to process chunk");
-          run(steps -> payments(steps, context).processor(payment -> null).build());
-        });
+      assertThatThrownBy(() ->
+              run(steps ->
+                  payments(steps, context).processor(payment -> null).writer(locked).build()))
+          .hasMessageContaining("Unable to process chunk");
+      run(steps -> payments(steps, context).processor(payment -> null).build());
+    });
   }
 
   @Test
@@ -168,10 +158,9 @@ abstract class SpringBatchContract extends LockFixture {
     try (Lease elsewhere = holdElsewhere("account:0")) {
       application
           .withPropertyValues("holdfast.lock.wait-time=0s")
-          .run(
-              context ->
-                  assertThat(execute(steps -> payments(steps, context).build()).getStatus())
-                      .isEqualTo(BatchStatus.FAILED));
+          .run(context ->
+              assertThat(execute(steps -> payments(steps, context).build()).getStatus())
+                  .isEqualTo(BatchStatus.FAILED));
       elsewhere.ensureHeld();
     }
 
@@ -184,14 +173,9 @@ abstract class SpringBatchContract extends LockFixture {
     try (Lease elsewhere = holdElsewhere("account:0")) {
       application
           .withPropertyValues("holdfast.lock.wait-time=0s")
-          .run(
-              context ->
-                  run(
-                      steps ->
-                          payments(steps, context)
-                              .faultTolerant()
-                              .skip(LockException.class)
-                              .build()));
+          .run(context ->
+              run(steps ->
+                  payments(steps, context).faultTolerant().skip(LockException.class).build()));
       elsewhere.ensureHeld();
     }
 
@@ -203,19 +187,18 @@ abstract class SpringBatchContract extends LockFixture {
     addPayments(1);
     application
         .withBean(JdbcTransactionManager.class, () -> transactions)
-        .run(
-            context -> {
-              ItemWriter<Payment> writer =
-                  chunk -> {
-                    context.getBean(PaymentWriter.class).write(chunk);
-                    forceRelease("account:0");
-                    await().pollInSameThread().until(() -> isLost("account:0"));
-                  };
+        .run(context -> {
+          ItemWriter<Payment> writer =
+              chunk -> {
+                context.getBean(PaymentWriter.class).write(chunk);
+                forceRelease("account:0");
+                await().pollInSameThread().until(() -> isLost("account:0"));
+              };
 
-              JobExecution job = execute(steps -> payments(steps, context).writer(writer).build());
+          JobExecution job = execute(steps -> payments(steps, context).writer(writer).build());
 
-              assertThat(job.getStatus()).isEqualTo(BatchStatus.FAILED);
-            });
+          assertThat(job.getStatus()).isEqualTo(BatchStatus.FAILED);
+        });
 
     assertThat(total()).isZero();
   }
@@ -229,15 +212,13 @@ abstract class SpringBatchContract extends LockFixture {
     addPayments(1);
     List<Boolean> isFree = new ArrayList<>();
 
-    application.run(
-        context ->
-            run(
-                steps ->
-                    payments(steps, context)
-                        .processor(context.getBean(Processor.class)::process)
-                        .writer(chunk -> isFree.add(isFree("account:0")))
-                        .taskExecutor(new SimpleAsyncTaskExecutor())
-                        .build()));
+    application.run(context ->
+        run(steps ->
+            payments(steps, context)
+                .processor(context.getBean(Processor.class)::process)
+                .writer(chunk -> isFree.add(isFree("account:0")))
+                .taskExecutor(new SimpleAsyncTaskExecutor())
+                .build()));
 
     assertThat(isFree).containsExactly(true);
   }
@@ -247,21 +228,19 @@ abstract class SpringBatchContract extends LockFixture {
   void tasklet_keepsItsLocksOnlyInATransaction(Propagation propagation, boolean isReleased) {
     List<Boolean> isFree = new ArrayList<>();
 
-    application.run(
-        context -> {
-          Tasklet tasklet =
-              (contribution, chunk) -> {
-                context.getBean(PaymentWriter.class).write(Chunk.of(new Payment(0, 10)));
-                isFree.add(isFree("account:0"));
-                return RepeatStatus.FINISHED;
-              };
-          run(
-              steps ->
-                  steps
-                      .tasklet(tasklet, transactions)
-                      .transactionAttribute(new DefaultTransactionAttribute(propagation.value()))
-                      .build());
-        });
+    application.run(context -> {
+      Tasklet tasklet =
+          (contribution, chunk) -> {
+            context.getBean(PaymentWriter.class).write(Chunk.of(new Payment(0, 10)));
+            isFree.add(isFree("account:0"));
+            return RepeatStatus.FINISHED;
+          };
+      run(steps ->
+          steps
+              .tasklet(tasklet, transactions)
+              .transactionAttribute(new DefaultTransactionAttribute(propagation.value()))
+              .build());
+    });
 
     assertThat(isFree).containsExactly(isReleased);
     assertThat(total()).isEqualTo(10);

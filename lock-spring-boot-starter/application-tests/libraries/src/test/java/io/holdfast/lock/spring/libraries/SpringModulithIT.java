@@ -160,29 +160,26 @@ class SpringModulithIT extends LockFixture {
         startingInstance().withBean(FrameworksCode.Resubmission.class);
 
     pausingInstance()
-        .run(
-            first -> {
-              List<Lease> busy =
-                  ids(0, EVENTS).stream().map(id -> holdElsewhere("order:" + id)).toList();
-              try (ExpectedErrors timeouts = ExpectedErrors.with("invoking async method")) {
-                publish(first, ids(0, EVENTS));
-                awaitDeliveries();
-                assertThat(timeouts.messages()).hasSize(EVENTS);
-              }
-              busy.forEach(Lease::close);
-              clock.now = clock.instant().plus(Duration.ofMinutes(11));
-              publish(first, ids(EVENTS, 2 * EVENTS));
-              await().until(() -> paused.get() == EVENTS);
+        .run(first -> {
+          List<Lease> busy =
+              ids(0, EVENTS).stream().map(id -> holdElsewhere("order:" + id)).toList();
+          try (ExpectedErrors timeouts = ExpectedErrors.with("invoking async method")) {
+            publish(first, ids(0, EVENTS));
+            awaitDeliveries();
+            assertThat(timeouts.messages()).hasSize(EVENTS);
+          }
+          busy.forEach(Lease::close);
+          clock.now = clock.instant().plus(Duration.ofMinutes(11));
+          publish(first, ids(EVENTS, 2 * EVENTS));
+          await().until(() -> paused.get() == EVENTS);
 
-              withJob.run(
-                  second ->
-                      withJob.run(
-                          third -> {
-                            await().until(() -> processed.size() >= EVENTS);
-                            resume.complete(null);
-                            awaitDeliveries();
-                          }));
-            });
+          withJob.run(second ->
+              withJob.run(third -> {
+                await().until(() -> processed.size() >= EVENTS);
+                resume.complete(null);
+                awaitDeliveries();
+              }));
+        });
 
     assertThat(deliveries).hasSize(3 * EVENTS);
     assertThat(processed).containsExactlyInAnyOrderElementsOf(ids(0, 2 * EVENTS));
@@ -193,26 +190,23 @@ class SpringModulithIT extends LockFixture {
   @Test
   void resubmittedEventOfAStoppedInstance_isResubmittedAgainOnlyIfItBecomesStale() {
     instance(event -> {}, /* threads= */ neverStarted -> {})
-        .run(
-            context -> {
-              publish(context, List.of(1));
-              clock.now = clock.instant().plus(Duration.ofMinutes(11));
-              resubmit(context);
-            });
+        .run(context -> {
+          publish(context, List.of(1));
+          clock.now = clock.instant().plus(Duration.ofMinutes(11));
+          resubmit(context);
+        });
 
     startingInstance().run(this::resubmit);
     assertThat(processed).isEmpty();
 
     startingInstance()
         .withPropertyValues("spring.modulith.events.staleness.resubmitted=10m")
-        .run(
-            context ->
-                await()
-                    .until(
-                        () -> {
-                          resubmit(context);
-                          return !processed.isEmpty();
-                        }));
+        .run(context ->
+            await()
+                .until(() -> {
+                  resubmit(context);
+                  return !processed.isEmpty();
+                }));
     assertThat(processed).containsExactly(1);
   }
 
@@ -225,20 +219,18 @@ class SpringModulithIT extends LockFixture {
   @Test
   void republishOnRestart_repeatsEventsInProgress() {
     pausingInstance()
-        .run(
-            first -> {
-              publish(first, ids(0, EVENTS));
-              await().until(() -> paused.get() == EVENTS);
+        .run(first -> {
+          publish(first, ids(0, EVENTS));
+          await().until(() -> paused.get() == EVENTS);
 
-              startingInstance()
-                  .withPropertyValues(
-                      "spring.modulith.events.republish-outstanding-events-on-restart=true")
-                  .run(
-                      second -> {
-                        resume.complete(null);
-                        awaitDeliveries();
-                      });
-            });
+          startingInstance()
+              .withPropertyValues(
+                  "spring.modulith.events.republish-outstanding-events-on-restart=true")
+              .run(second -> {
+                resume.complete(null);
+                awaitDeliveries();
+              });
+        });
 
     assertThat(processed).hasSize(2 * EVENTS);
   }

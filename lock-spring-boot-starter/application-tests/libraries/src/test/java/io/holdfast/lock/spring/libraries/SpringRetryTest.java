@@ -127,10 +127,9 @@ class SpringRetryTest extends LockFixture {
         };
     application()
         .withUserConfiguration(configuration, Database.class, Payments.class)
-        .run(
-            context ->
-                assertThatThrownBy(() -> call.accept(context.getBean(Payments.class), work))
-                    .isInstanceOf(LeaseLostException.class));
+        .run(context ->
+            assertThatThrownBy(() -> call.accept(context.getBean(Payments.class), work))
+                .isInstanceOf(LeaseLostException.class));
     return runs.get();
   }
 }

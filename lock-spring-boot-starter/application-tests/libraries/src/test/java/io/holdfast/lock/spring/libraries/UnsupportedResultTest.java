@@ -90,25 +90,23 @@ class UnsupportedResultTest extends LockFixture {
   void declaredType_failsTheStart(String problem) {
     application()
         .withBean(Unfinished.class)
-        .run(
-            context ->
-                assertThat(context)
-                    .getFailure()
-                    .hasMessageContaining("Unfinished." + problem + ", " + WARNING));
+        .run(context ->
+            assertThat(context)
+                .getFailure()
+                .hasMessageContaining("Unfinished." + problem + ", " + WARNING));
   }
 
   @Test
   void observerOfGrpc_hasItsOwnFix() {
     application()
         .withBean(Unfinished.class)
-        .run(
-            context ->
-                assertThat(context)
-                    .getFailure()
-                    .hasMessageContaining(
-                        "Unfinished.upload: it returns io.grpc.stub.StreamObserver, "
-                            + WARNING
-                            + ". Move the annotation to another bean"));
+        .run(context ->
+            assertThat(context)
+                .getFailure()
+                .hasMessageContaining(
+                    "Unfinished.upload: it returns io.grpc.stub.StreamObserver, "
+                        + WARNING
+                        + ". Move the annotation to another bean"));
   }
 
   @Test
@@ -139,11 +137,10 @@ class UnsupportedResultTest extends LockFixture {
 
     application()
         .withBean(Finished.class)
-        .run(
-            context -> {
-              assertThat(context.getBean(Finished.class).generic(work)).isSameAs(work);
-              assertThat(context.getBean(Finished.class).generic(work)).isSameAs(work);
-            });
+        .run(context -> {
+          assertThat(context.getBean(Finished.class).generic(work)).isSameAs(work);
+          assertThat(context.getBean(Finished.class).generic(work)).isSameAs(work);
+        });
 
     assertThat(log.getAll())
         .containsOnlyOnce("Finished.generic: it returns scala.concurrent.Future, " + WARNING);

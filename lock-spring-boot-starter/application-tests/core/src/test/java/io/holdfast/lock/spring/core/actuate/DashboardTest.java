@@ -81,17 +81,16 @@ class DashboardTest extends LockFixture {
     List<String> scraped = new ArrayList<>();
     application
         .withBean(MeterRegistry.class, () -> registry)
-        .run(
-            context -> {
-              LockClient locks = context.getBean(LockClient.class);
-              locks.lock("measured").acquire().close();
-              CompletableFuture<Lease> term = new CompletableFuture<>();
-              locks
-                  .election("scheduler", LockOptions.builder().group("election").build())
-                  .campaign(term::complete);
-              term.join();
-              registry.scrape().lines().forEach(scraped::add);
-            });
+        .run(context -> {
+          LockClient locks = context.getBean(LockClient.class);
+          locks.lock("measured").acquire().close();
+          CompletableFuture<Lease> term = new CompletableFuture<>();
+          locks
+              .election("scheduler", LockOptions.builder().group("election").build())
+              .campaign(term::complete);
+          term.join();
+          registry.scrape().lines().forEach(scraped::add);
+        });
     return scraped;
   }
 
@@ -129,9 +128,8 @@ class DashboardTest extends LockFixture {
       List<String> named = series.stream().filter(line -> isOf(each.group(1), line)).toList();
       assertThat(named).describedAs("series named " + each.group(1)).isNotEmpty();
       matchers(each.group(2))
-          .forEach(
-              matcher ->
-                  assertThat(named).describedAs(matcher).anyMatch(line -> line.contains(matcher)));
+          .forEach(matcher ->
+              assertThat(named).describedAs(matcher).anyMatch(line -> line.contains(matcher)));
       meant.addAll(named);
     }
     GROUPING
@@ -139,11 +137,10 @@ class DashboardTest extends LockFixture {
         .results()
         .flatMap(each -> Stream.of(each.group(1).split(", ")))
         .filter(label -> !OF_PROMETHEUS.contains(label))
-        .forEach(
-            label ->
-                assertThat(meant)
-                    .describedAs("label " + label)
-                    .allMatch(line -> line.contains(label + "=\"")));
+        .forEach(label ->
+            assertThat(meant)
+                .describedAs("label " + label)
+                .allMatch(line -> line.contains(label + "=\"")));
   }
 
   /** LockHeldVeryLong excludes that group. */

@@ -92,28 +92,26 @@ class HealthTest extends LockFixture {
   @MethodSource("refusals")
   void health_whileRedisRefusesLocks_isDownWithTheReason(String fault, String reason, String fix) {
     single()
-        .run(
-            context -> {
-              run(0, fault);
-              assertThat(health(context)).startsWith("DOWN").contains(reason);
-              run(0, fix);
-              assertThat(health(context)).startsWith("UP");
-            });
+        .run(context -> {
+          run(0, fault);
+          assertThat(health(context)).startsWith("DOWN").contains(reason);
+          run(0, fix);
+          assertThat(health(context)).startsWith("UP");
+        });
   }
 
   @ParameterizedTest
   @MethodSource("refusals")
   void quorumHealth_isDown_onlyWhileAMajorityRefusesLocks(String fault, String reason, String fix) {
     quorum()
-        .run(
-            context -> {
-              awaitAllVotes(context);
-              run(0, fault);
-              run(1, fault);
-              assertThat(health(context)).startsWith("DOWN").contains(reason, "nodes=");
-              run(1, fix);
-              assertThat(health(context)).startsWith("UP");
-            });
+        .run(context -> {
+          awaitAllVotes(context);
+          run(0, fault);
+          run(1, fault);
+          assertThat(health(context)).startsWith("DOWN").contains(reason, "nodes=");
+          run(1, fix);
+          assertThat(health(context)).startsWith("UP");
+        });
   }
 
   @Test
@@ -123,16 +121,15 @@ class HealthTest extends LockFixture {
             "holdfast.lock.previous.key-prefix=holdfast",
             "holdfast.lock.previous.redis.uri=" + servers.get(1).uri(),
             "holdfast.lock.previous.redis.request-timeout=30s")
-        .run(
-            context -> {
-              assertThat(health(context))
-                  .startsWith("UP")
-                  .contains("movingFrom=" + servers.get(1).uri());
-              run(1, "CONFIG SET min-replicas-to-write 1");
-              assertThat(health(context))
-                  .startsWith("DOWN")
-                  .contains("the previous side", "NOREPLICAS");
-            });
+        .run(context -> {
+          assertThat(health(context))
+              .startsWith("UP")
+              .contains("movingFrom=" + servers.get(1).uri());
+          run(1, "CONFIG SET min-replicas-to-write 1");
+          assertThat(health(context))
+              .startsWith("DOWN")
+              .contains("the previous side", "NOREPLICAS");
+        });
   }
 
   /** Wraps the client bean, as an aspect or a decorator does. */
@@ -154,11 +151,10 @@ class HealthTest extends LockFixture {
   void health_ofAWrappedBean_isDownWithFullMemory() {
     single()
         .withBean(BeanPostProcessor.class, () -> wrapper(MethodInvocation::proceed))
-        .run(
-            context -> {
-              run(0, "CONFIG SET maxmemory 1");
-              assertThat(health(context)).startsWith("DOWN").contains("OOM");
-            });
+        .run(context -> {
+          run(0, "CONFIG SET maxmemory 1");
+          assertThat(health(context)).startsWith("DOWN").contains("OOM");
+        });
   }
 
   @Test
@@ -172,46 +168,42 @@ class HealthTest extends LockFixture {
         };
     quorum()
         .withBean(BeanPostProcessor.class, () -> wrapper(hideAdmin))
-        .run(
-            context -> {
-              awaitAllVotes(context);
-              assertThat(health(context)).startsWith("UP");
-            });
+        .run(context -> {
+          awaitAllVotes(context);
+          assertThat(health(context)).startsWith("UP");
+        });
   }
 
   @Test
   void quorumHealth_withAFrozenMinority_isUp() {
     quorum()
-        .run(
-            context -> {
-              awaitAllVotes(context);
-              servers.get(0).stop();
-              assertThat(health(context)).startsWith("UP");
-              servers.get(0).resume();
-            });
+        .run(context -> {
+          awaitAllVotes(context);
+          servers.get(0).stop();
+          assertThat(health(context)).startsWith("UP");
+          servers.get(0).resume();
+        });
   }
 
   @Test
   void health_ofAUserForSomeLockNames_isUnknown() {
     single()
-        .run(
-            context -> {
-              run(0, "ACL SETUSER default resetkeys ~holdfast:{order* ~holdfast:fence");
-              assertThat(health(context)).startsWith("UNKNOWN");
-            });
+        .run(context -> {
+          run(0, "ACL SETUSER default resetkeys ~holdfast:{order* ~holdfast:fence");
+          assertThat(health(context)).startsWith("UNKNOWN");
+        });
   }
 
   @Test
   void quorumHealth_ofAUserForSomeLockNames_isUp() {
     quorum()
-        .run(
-            context -> {
-              awaitAllVotes(context);
-              for (int i = 0; i < servers.size(); i++) {
-                run(i, "ACL SETUSER default resetkeys ~holdfast:{order* ~holdfast:fence");
-              }
-              assertThat(health(context)).startsWith("UP");
-            });
+        .run(context -> {
+          awaitAllVotes(context);
+          for (int i = 0; i < servers.size(); i++) {
+            run(i, "ACL SETUSER default resetkeys ~holdfast:{order* ~holdfast:fence");
+          }
+          assertThat(health(context)).startsWith("UP");
+        });
   }
 
   @ParameterizedTest
@@ -220,18 +212,16 @@ class HealthTest extends LockFixture {
     SimpleMeterRegistry meters = new SimpleMeterRegistry();
     (isQuorum ? quorum() : single())
         .withBean(MeterRegistry.class, () -> meters)
-        .run(
-            context -> {
-              // Repeated until the warm-up of a quorum, which counts votes, has ended.
-              await()
-                  .untilAsserted(
-                      () -> {
-                        String before = meters.getMetersAsString();
-                        assertThat(health(context)).startsWith("UP");
-                        assertThat(meters.getMetersAsString()).isEqualTo(before);
-                        assertThat(run(0, "KEYS *{*")).isEqualTo("*0\r\n");
-                      });
-            });
+        .run(context -> {
+          // Repeated until the warm-up of a quorum, which counts votes, has ended.
+          await()
+              .untilAsserted(() -> {
+                String before = meters.getMetersAsString();
+                assertThat(health(context)).startsWith("UP");
+                assertThat(meters.getMetersAsString()).isEqualTo(before);
+                assertThat(run(0, "KEYS *{*")).isEqualTo("*0\r\n");
+              });
+        });
   }
 
   @Test

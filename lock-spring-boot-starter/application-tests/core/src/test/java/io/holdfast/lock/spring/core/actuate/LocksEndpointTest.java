@@ -187,28 +187,26 @@ class LocksEndpointTest extends LockFixture {
   void locks_listsTheMistakes() throws Exception {
     assertThat(call(readOnly, "GET", "").list("mistakes"))
         .singleElement()
-        .satisfies(
-            mistake ->
-                assertThat(mistake)
-                    .containsEntry("id", "self-call:" + Work.class.getName() + ".unlocked")
-                    .containsKeys("problem", "cure"));
+        .satisfies(mistake ->
+            assertThat(mistake)
+                .containsEntry("id", "self-call:" + Work.class.getName() + ".unlocked")
+                .containsKeys("problem", "cure"));
   }
 
   @Test
   void jobs_showTheLastRunOfAnyInstance() {
-    assertWithAllReplies(
-        () -> {
-          Map<String, Object> job = call(unrestricted, "GET", "?jobs=true").list("jobs").get(0);
-          assertThat(job)
-              .containsEntry("name", "second")
-              .containsEntry("schedules", List.of("fixedDelay PT24H"))
-              .containsKey("lastSuccess");
-          Map<?, ?> run = (Map<?, ?>) job.get("lastRun");
-          assertThat(run.get("result")).isEqualTo("SUCCEEDED");
-          assertThat((String) run.get("instance")).startsWith("shop@");
-          assertThat(Instant.parse((String) run.get("startedAt"))).isBefore(Instant.now());
-          assertThat(Duration.parse((String) run.get("duration")).isNegative()).isFalse();
-        });
+    assertWithAllReplies(() -> {
+      Map<String, Object> job = call(unrestricted, "GET", "?jobs=true").list("jobs").get(0);
+      assertThat(job)
+          .containsEntry("name", "second")
+          .containsEntry("schedules", List.of("fixedDelay PT24H"))
+          .containsKey("lastSuccess");
+      Map<?, ?> run = (Map<?, ?>) job.get("lastRun");
+      assertThat(run.get("result")).isEqualTo("SUCCEEDED");
+      assertThat((String) run.get("instance")).startsWith("shop@");
+      assertThat(Instant.parse((String) run.get("startedAt"))).isBefore(Instant.now());
+      assertThat(Duration.parse((String) run.get("duration")).isNegative()).isFalse();
+    });
   }
 
   @Test
@@ -219,13 +217,12 @@ class LocksEndpointTest extends LockFixture {
       assertThat(held)
           .filteredOn("lock", "endpoint:held")
           .singleElement()
-          .satisfies(
-              entry -> {
-                assertThat(entry).containsEntry("fencingToken", lease.fencingToken());
-                assertThat(entry).containsEntry("state", "HELD");
-                assertThat(Duration.parse((String) entry.get("heldFor"))).isPositive();
-                assertThat(Duration.parse((String) entry.get("validity"))).isPositive();
-              });
+          .satisfies(entry -> {
+            assertThat(entry).containsEntry("fencingToken", lease.fencingToken());
+            assertThat(entry).containsEntry("state", "HELD");
+            assertThat(Duration.parse((String) entry.get("heldFor"))).isPositive();
+            assertThat(Duration.parse((String) entry.get("validity"))).isPositive();
+          });
     }
   }
 
@@ -236,10 +233,9 @@ class LocksEndpointTest extends LockFixture {
     readOnly.getBean(LockClient.class).lock(name, retained).acquire().release();
 
     assertThat(call(readOnly, "GET", "").json()).containsEntry("retained", List.of(name));
-    assertWithAllReplies(
-        () ->
-            assertThat(call(readOnly, "GET", "/" + name).map("inRedis"))
-                .containsEntry("retained", true));
+    assertWithAllReplies(() ->
+        assertThat(call(readOnly, "GET", "/" + name).map("inRedis"))
+            .containsEntry("retained", true));
   }
 
   @Test
@@ -253,12 +249,11 @@ class LocksEndpointTest extends LockFixture {
             .toCompletableFuture();
 
     Awaitility.await()
-        .untilAsserted(
-            () ->
-                assertThat(call(readOnly, "GET", "").list("waiting"))
-                    .filteredOn("lock", "endpoint:awaited")
-                    .singleElement()
-                    .satisfies(entry -> assertThat(entry).containsEntry("count", 1)));
+        .untilAsserted(() ->
+            assertThat(call(readOnly, "GET", "").list("waiting"))
+                .filteredOn("lock", "endpoint:awaited")
+                .singleElement()
+                .satisfies(entry -> assertThat(entry).containsEntry("count", 1)));
 
     elsewhere.close();
     wanted.join().close();
@@ -275,17 +270,16 @@ class LocksEndpointTest extends LockFixture {
             .toCompletableFuture();
 
     Awaitility.await()
-        .untilAsserted(
-            () -> {
-              Map<String, Object> seen = call(readOnly, "GET", "/endpoint:order/7").map("inRedis");
-              assertThat((String) seen.get("owner")).startsWith("shop@");
-              assertThat(Duration.parse((String) seen.get("remaining"))).isPositive();
-              assertThat(Duration.parse((String) seen.get("heldFor"))).isPositive();
-              assertThat(seen).containsEntry("fencingToken", lease.fencingToken());
-              assertThat((Long) seen.get("highestFencingToken"))
-                  .isGreaterThanOrEqualTo(lease.fencingToken());
-              assertThat((List<?>) seen.get("waiters")).hasSize(1);
-            });
+        .untilAsserted(() -> {
+          Map<String, Object> seen = call(readOnly, "GET", "/endpoint:order/7").map("inRedis");
+          assertThat((String) seen.get("owner")).startsWith("shop@");
+          assertThat(Duration.parse((String) seen.get("remaining"))).isPositive();
+          assertThat(Duration.parse((String) seen.get("heldFor"))).isPositive();
+          assertThat(seen).containsEntry("fencingToken", lease.fencingToken());
+          assertThat((Long) seen.get("highestFencingToken"))
+              .isGreaterThanOrEqualTo(lease.fencingToken());
+          assertThat((List<?>) seen.get("waiters")).hasSize(1);
+        });
 
     lease.close();
     waiter.join().close();
@@ -379,11 +373,10 @@ class LocksEndpointTest extends LockFixture {
     assertThat(events)
         .filteredOn(event -> event.getData().get("lock").equals("endpoint:audited"))
         .singleElement()
-        .satisfies(
-            event ->
-                assertThat(event.getData())
-                    .containsEntry("outcome", "FREED")
-                    .containsKeys("owner", "fencingToken"));
+        .satisfies(event ->
+            assertThat(event.getData())
+                .containsEntry("outcome", "FREED")
+                .containsKeys("owner", "fencingToken"));
     assertThat(output).contains("anonymous force-released lock 'endpoint:audited' held by shop@");
   }
 
@@ -391,20 +384,19 @@ class LocksEndpointTest extends LockFixture {
   void locksOfAll_includeThoseOfOtherProcesses() throws Exception {
     try (Lease elsewhere = holdElsewhere("all:elsewhere");
         Lease here = hold(readOnly, "all:here")) {
-      assertWithAllReplies(
-          () -> {
-            Response response = call(readOnly, "GET", "?all=true&prefix=all:");
+      assertWithAllReplies(() -> {
+        Response response = call(readOnly, "GET", "?all=true&prefix=all:");
 
-            assertThat(response.list("locks"))
-                .extracting("lock")
-                .containsExactly("all:elsewhere", "all:here");
-            assertThat(response.list("locks").get(1).toString())
-                .contains("type=MUTEX", "owner=shop@", "fencingToken=" + here.fencingToken());
-            assertThat(response.json())
-                .containsEntry("hasMore", false)
-                .containsEntry("writable", false)
-                .containsKeys("clientsAsked", "clientsAnswered");
-          });
+        assertThat(response.list("locks"))
+            .extracting("lock")
+            .containsExactly("all:elsewhere", "all:here");
+        assertThat(response.list("locks").get(1).toString())
+            .contains("type=MUTEX", "owner=shop@", "fencingToken=" + here.fencingToken());
+        assertThat(response.json())
+            .containsEntry("hasMore", false)
+            .containsEntry("writable", false)
+            .containsKeys("clientsAsked", "clientsAnswered");
+      });
       assertThat(elsewhere.isHeld()).isTrue();
     }
   }
@@ -413,19 +405,15 @@ class LocksEndpointTest extends LockFixture {
   void locksOfAll_areFilteredBeforeTheLimit_andNameTheirSource() throws Exception {
     try (Lease first = hold(readOnly, "filter:a");
         Lease second = hold(readOnly, "filter:b")) {
-      assertWithAllReplies(
-          () -> {
-            Response response =
-                call(readOnly, "GET", "?all=true&prefix=filter:&limit=1&filter=R:B");
+      assertWithAllReplies(() -> {
+        Response response = call(readOnly, "GET", "?all=true&prefix=filter:&limit=1&filter=R:B");
 
-            assertThat(response.list("locks"))
-                .extracting("lock")
-                .containsExactly(second.lockName());
-            assertThat(response.json())
-                .containsEntry("service", "shop")
-                .containsEntry("redis", redis().uri())
-                .containsEntry("keyPrefix", "holdfast");
-          });
+        assertThat(response.list("locks")).extracting("lock").containsExactly(second.lockName());
+        assertThat(response.json())
+            .containsEntry("service", "shop")
+            .containsEntry("redis", redis().uri())
+            .containsEntry("keyPrefix", "holdfast");
+      });
       assertThat(call(readOnly, "GET", "?all&contended&prefix=" + first.lockName()).list("locks"))
           .isEmpty();
     }
@@ -440,14 +428,10 @@ class LocksEndpointTest extends LockFixture {
                 "spring.jackson.property-naming-strategy=UPPER_SNAKE_CASE",
                 "spring.jackson.default-property-inclusion=non_empty");
         Lease lease = hold(application, "json:a")) {
-      assertWithAllReplies(
-          () ->
-              assertThat(call(application, "GET", "?all=true&prefix=json:").body())
-                  .contains(
-                      "\"clientsAsked\":",
-                      "\"waiters\":[]",
-                      "\"waitsFor\":[]",
-                      "\"remaining\":\"PT"));
+      assertWithAllReplies(() ->
+          assertThat(call(application, "GET", "?all=true&prefix=json:").body())
+              .contains(
+                  "\"clientsAsked\":", "\"waiters\":[]", "\"waitsFor\":[]", "\"remaining\":\"PT"));
       assertThat(call(application, "DELETE", "/" + lease.lockName()).json())
           .containsEntry("outcome", "FREED");
     }
@@ -466,11 +450,10 @@ class LocksEndpointTest extends LockFixture {
                 "holdfast.lock.previous.redis.connect-timeout=2m");
         Lease old = hold(readOnly, "move:old");
         Lease own = hold(moving, "move:own")) {
-      assertWithAllReplies(
-          () ->
-              assertThat(call(moving, "GET", "?all=true&prefix=move:").list("locks"))
-                  .extracting("lock")
-                  .containsExactly(old.lockName(), own.lockName()));
+      assertWithAllReplies(() ->
+          assertThat(call(moving, "GET", "?all=true&prefix=move:").list("locks"))
+              .extracting("lock")
+              .containsExactly(old.lockName(), own.lockName()));
       assertThat(call(moving, "GET", "?jobs=true").list("jobs").get(0)).containsKey("lastRun");
 
       for (Lease lease : List.of(old, own)) {
@@ -598,9 +581,8 @@ class LocksEndpointTest extends LockFixture {
     runner()
         .withPropertyValues(
             "spring.jmx.enabled=true", "management.endpoints.jmx.exposure.include=locks")
-        .run(
-            context ->
-                assertThat(context).hasBean("locksEndpoint").doesNotHaveBean("locksWebEndpoint"));
+        .run(context ->
+            assertThat(context).hasBean("locksEndpoint").doesNotHaveBean("locksWebEndpoint"));
   }
 
   @Test

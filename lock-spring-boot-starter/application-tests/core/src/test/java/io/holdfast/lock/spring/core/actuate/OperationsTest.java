@@ -39,19 +39,18 @@ class OperationsTest extends LockFixture {
     application()
         .withBean(Worker.class)
         .withBean(MeterRegistry.class, SimpleMeterRegistry::new)
-        .run(
-            context -> {
-              context.getBean(Worker.class).work("7");
-              assertThat(
-                      context
-                          .getBean(MeterRegistry.class)
-                          .get("holdfast.lock.acquire")
-                          .tag("group", "operate_it")
-                          .tag("outcome", "granted")
-                          .timer()
-                          .count())
-                  .isEqualTo(1);
-            });
+        .run(context -> {
+          context.getBean(Worker.class).work("7");
+          assertThat(
+                  context
+                      .getBean(MeterRegistry.class)
+                      .get("holdfast.lock.acquire")
+                      .tag("group", "operate_it")
+                      .tag("outcome", "granted")
+                      .timer()
+                      .count())
+              .isEqualTo(1);
+        });
   }
 
   @Test
@@ -75,11 +74,10 @@ class OperationsTest extends LockFixture {
     application()
         .withBean(Worker.class)
         .withBean(ObservationRegistry.class, () -> registry)
-        .run(
-            context -> {
-              context.getBean(Worker.class).work("7");
-              assertThat(names).contains("holdfast.lock.acquisition");
-            });
+        .run(context -> {
+          context.getBean(Worker.class).work("7");
+          assertThat(names).contains("holdfast.lock.acquisition");
+        });
   }
 
   private static ApplicationContextRunner quorum(InMemoryRedis b, InMemoryRedis c) {
@@ -105,15 +103,14 @@ class OperationsTest extends LockFixture {
     try (InMemoryRedis b = InMemoryRedis.start();
         InMemoryRedis c = InMemoryRedis.start()) {
       quorum(b, c)
-          .run(
-              context -> {
-                Awaitility.await().until(() -> health(context).contains("voting=3"));
-                b.close();
-                Awaitility.await().until(() -> health(context).contains("UNREACHABLE"));
-                assertThat(health(context)).startsWith("UP");
-                c.close();
-                Awaitility.await().until(() -> health(context).startsWith("DOWN"));
-              });
+          .run(context -> {
+            Awaitility.await().until(() -> health(context).contains("voting=3"));
+            b.close();
+            Awaitility.await().until(() -> health(context).contains("UNREACHABLE"));
+            assertThat(health(context)).startsWith("UP");
+            c.close();
+            Awaitility.await().until(() -> health(context).startsWith("DOWN"));
+          });
     }
   }
 
@@ -135,9 +132,8 @@ class OperationsTest extends LockFixture {
           .withClassLoader(
               new FilteredClassLoader(
                   "org.springframework.boot.actuate", "org.springframework.boot.health"))
-          .run(
-              context ->
-                  assertThat(context).hasNotFailed().doesNotHaveBean("locksHealthIndicator"));
+          .run(context ->
+              assertThat(context).hasNotFailed().doesNotHaveBean("locksHealthIndicator"));
     }
   }
 }

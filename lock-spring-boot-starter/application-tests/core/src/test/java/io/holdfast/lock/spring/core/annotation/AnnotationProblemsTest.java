@@ -62,40 +62,36 @@ class AnnotationProblemsTest extends LockFixture {
   @Test
   void problem18_lock_isReleasedBeforeTheCommit() {
     withService()
-        .run(
-            context -> {
-              context.getBean(Service.class).transfer();
-              assertThat(context.getBean(TransactionTest.Recording.class).events)
-                  .containsExactly("begin locked", "commit locked");
-            });
+        .run(context -> {
+          context.getBean(Service.class).transfer();
+          assertThat(context.getBean(TransactionTest.Recording.class).events)
+              .containsExactly("begin locked", "commit locked");
+        });
   }
 
   @Test
   void problem19_lock_isHeldByTheCallerOfAnAsyncMethod() {
     withService()
-        .run(
-            context ->
-                assertThat(context.getBean(Service.class).async(Thread.currentThread()).join())
-                    .isEqualTo("elsewhere, locked"));
+        .run(context ->
+            assertThat(context.getBean(Service.class).async(Thread.currentThread()).join())
+                .isEqualTo("elsewhere, locked"));
   }
 
   @Test
   void problem20_key_isEvaluatedAgainForTheRelease() {
     withService()
-        .run(
-            context -> {
-              assertThat(context.getBean(Service.class).keyChanges(new ArrayList<>(List.of(7L))))
-                  .isTrue();
-              assertThat(isFree("order:7")).isTrue();
-            });
+        .run(context -> {
+          assertThat(context.getBean(Service.class).keyChanges(new ArrayList<>(List.of(7L))))
+              .isTrue();
+          assertThat(isFree("order:7")).isTrue();
+        });
   }
 
   @Test
   void problem20_nullKeys_shareOneLock() {
     withService()
-        .run(
-            context ->
-                assertThat(catchThrowable(() -> context.getBean(Service.class).keyOf(null)))
-                    .isNotNull());
+        .run(context ->
+            assertThat(catchThrowable(() -> context.getBean(Service.class).keyOf(null)))
+                .isNotNull());
   }
 }

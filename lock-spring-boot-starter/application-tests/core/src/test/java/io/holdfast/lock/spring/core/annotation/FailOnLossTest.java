@@ -63,10 +63,9 @@ class FailOnLossTest extends LockFixture {
 
   @Test
   void call_afterALoss_fails() {
-    withWork(
-        work ->
-            assertThatThrownBy(() -> work.call(FailOnLossTest::loseLock))
-                .isInstanceOf(LeaseLostException.class));
+    withWork(work ->
+        assertThatThrownBy(() -> work.call(FailOnLossTest::loseLock))
+            .isInstanceOf(LeaseLostException.class));
   }
 
   @Test
@@ -77,10 +76,9 @@ class FailOnLossTest extends LockFixture {
 
   @Test
   void stage_afterALoss_fails() {
-    withWork(
-        work ->
-            assertThatThrownBy(work.stage(FailOnLossTest::loseLock)::join)
-                .hasCauseInstanceOf(LeaseLostException.class));
+    withWork(work ->
+        assertThatThrownBy(work.stage(FailOnLossTest::loseLock)::join)
+            .hasCauseInstanceOf(LeaseLostException.class));
   }
 
   @Test
@@ -91,10 +89,8 @@ class FailOnLossTest extends LockFixture {
             .thenMany(Flux.<String>never())
             .doOnCancel(() -> isCancelled.set(true));
 
-    withWork(
-        work ->
-            assertThatThrownBy(work.flux(endless)::blockLast)
-                .isInstanceOf(LeaseLostException.class));
+    withWork(work ->
+        assertThatThrownBy(work.flux(endless)::blockLast).isInstanceOf(LeaseLostException.class));
     assertThat(isCancelled).isTrue();
   }
 }

@@ -51,11 +51,10 @@ class FailedJobTest extends LockFixture {
   private static void withJob(Consumer<Job> test) {
     application()
         .withBean(Job.class)
-        .run(
-            context -> {
-              test.accept(context.getBean(Job.class));
-              forceRelease("job");
-            });
+        .run(context -> {
+          test.accept(context.getBean(Job.class));
+          forceRelease("job");
+        });
   }
 
   private static void assertFails(Runnable run) {
@@ -66,31 +65,28 @@ class FailedJobTest extends LockFixture {
 
   @Test
   void failedRun_canBeRepeatedAtOnce() {
-    withJob(
-        job -> {
-          assertFails(job::run);
-          assertFails(job::run);
-          assertThat(job.run()).isEqualTo("sent");
-        });
+    withJob(job -> {
+      assertFails(job::run);
+      assertFails(job::run);
+      assertThat(job.run()).isEqualTo("sent");
+    });
   }
 
   @Test
   void failedReactiveRun_canBeRepeatedAtOnce() {
-    withJob(
-        job -> {
-          assertFails(() -> job.runReactive().block());
-          assertFails(() -> job.runReactive().block());
-          assertThat(job.runReactive().block()).isEqualTo("sent");
-        });
+    withJob(job -> {
+      assertFails(() -> job.runReactive().block());
+      assertFails(() -> job.runReactive().block());
+      assertThat(job.runReactive().block()).isEqualTo("sent");
+    });
   }
 
   @Test
   void failedRun_excludesOthersForItsMinimumTime() {
-    withJob(
-        job -> {
-          assertFails(job::run);
-          assertThat(isFree("job")).isFalse();
-        });
+    withJob(job -> {
+      assertFails(job::run);
+      assertThat(isFree("job")).isFalse();
+    });
   }
 
   @Test
@@ -102,21 +98,19 @@ class FailedJobTest extends LockFixture {
 
   @Test
   void successfulRun_cannotBeRepeatedForItsMinimumTime() {
-    withJob(
-        job -> {
-          assertFails(job::run);
-          assertFails(job::run);
-          job.run();
-          assertThat(job.run()).isNull();
-        });
+    withJob(job -> {
+      assertFails(job::run);
+      assertFails(job::run);
+      job.run();
+      assertThat(job.run()).isNull();
+    });
   }
 
   @Test
   void lockOfAFailedRun_isFreeAfterItsMinimumTime() {
-    withJob(
-        job -> {
-          assertFails(job::runShort);
-          Awaitility.await().until(() -> isFree("short"));
-        });
+    withJob(job -> {
+      assertFails(job::runShort);
+      Awaitility.await().until(() -> isFree("short"));
+    });
   }
 }

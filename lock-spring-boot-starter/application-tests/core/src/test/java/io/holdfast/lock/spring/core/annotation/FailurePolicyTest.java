@@ -140,13 +140,12 @@ class FailurePolicyTest extends LockFixture {
     application()
         .withBean(Jobs.class)
         .withBean(Handler.class)
-        .run(
-            context -> {
-              try (Lease elsewhere = holdElsewhere("job")) {
-                assertThat(elsewhere.isHeld()).isTrue();
-                what.accept(context.getBean(Jobs.class));
-              }
-            });
+        .run(context -> {
+          try (Lease elsewhere = holdElsewhere("job")) {
+            assertThat(elsewhere.isHeld()).isTrue();
+            what.accept(context.getBean(Jobs.class));
+          }
+        });
   }
 
   @Test
@@ -181,20 +180,18 @@ class FailurePolicyTest extends LockFixture {
 
   @Test
   void throw_failsTheStage() {
-    whileLocked(
-        jobs ->
-            assertThat(jobs.failedStage())
-                .failsWithin(Duration.ofMinutes(1))
-                .withThrowableThat()
-                .withCauseInstanceOf(LockTimeoutException.class));
+    whileLocked(jobs ->
+        assertThat(jobs.failedStage())
+            .failsWithin(Duration.ofMinutes(1))
+            .withThrowableThat()
+            .withCauseInstanceOf(LockTimeoutException.class));
   }
 
   @Test
   void throw_failsTheMono() {
-    whileLocked(
-        jobs ->
-            assertThat(catchThrowable(() -> jobs.failedMono().block()))
-                .isInstanceOf(LockTimeoutException.class));
+    whileLocked(jobs ->
+        assertThat(catchThrowable(() -> jobs.failedMono().block()))
+            .isInstanceOf(LockTimeoutException.class));
   }
 
   @Test
@@ -219,16 +216,15 @@ class FailurePolicyTest extends LockFixture {
         .withPropertyValues("holdfast.lock.redis.request-timeout=500ms")
         .withBean(Jobs.class)
         .withBean(Handler.class)
-        .run(
-            context -> {
-              redis().stop();
-              try {
-                assertThat(context.getBean(Jobs.class).withTwoPolicies("7"))
-                    .isEqualTo("withTwoPolicies(7) LockUnavailableException");
-              } finally {
-                redis().resume();
-              }
-            });
+        .run(context -> {
+          redis().stop();
+          try {
+            assertThat(context.getBean(Jobs.class).withTwoPolicies("7"))
+                .isEqualTo("withTwoPolicies(7) LockUnavailableException");
+          } finally {
+            redis().resume();
+          }
+        });
   }
 
   @Test
@@ -237,16 +233,15 @@ class FailurePolicyTest extends LockFixture {
         .withPropertyValues("holdfast.lock.redis.request-timeout=500ms")
         .withBean(Jobs.class)
         .withBean(Handler.class)
-        .run(
-            context -> {
-              redis().stop();
-              try {
-                assertThat(catchThrowable(() -> context.getBean(Jobs.class).skipped()))
-                    .isInstanceOf(LockUnavailableException.class);
-              } finally {
-                redis().resume();
-              }
-            });
+        .run(context -> {
+          redis().stop();
+          try {
+            assertThat(catchThrowable(() -> context.getBean(Jobs.class).skipped()))
+                .isInstanceOf(LockUnavailableException.class);
+          } finally {
+            redis().resume();
+          }
+        });
   }
 
   @Test
@@ -259,18 +254,17 @@ class FailurePolicyTest extends LockFixture {
     try (Lease elsewhere = holdElsewhere("job")) {
       application()
           .withBean(Jobs.class)
-          .run(
-              context -> {
-                String holder =
-                    context.getBean(LockClient.class).admin().inspect(elsewhere.lockName()).owner();
-                assertThat(context.getBean(Jobs.class).skipped()).isNull();
-                assertThat(log.list)
-                    .extracting(ILoggingEvent::getFormattedMessage)
-                    .singleElement(as(STRING))
-                    .startsWith("Skipped " + Jobs.class.getName() + ".skipped: ")
-                    .contains("'job' is held by " + holder)
-                    .doesNotContain("\n");
-              });
+          .run(context -> {
+            String holder =
+                context.getBean(LockClient.class).admin().inspect(elsewhere.lockName()).owner();
+            assertThat(context.getBean(Jobs.class).skipped()).isNull();
+            assertThat(log.list)
+                .extracting(ILoggingEvent::getFormattedMessage)
+                .singleElement(as(STRING))
+                .startsWith("Skipped " + Jobs.class.getName() + ".skipped: ")
+                .contains("'job' is held by " + holder)
+                .doesNotContain("\n");
+          });
     } finally {
       logger.setLevel(null);
       logger.detachAppender(log);

@@ -82,13 +82,12 @@ class FallbackTest extends LockFixture {
   void skippedCall_withAnInheritedGenericReturnType_returnsAnEmptyResult() {
     application()
         .withBean(Lookup.class)
-        .run(
-            context -> {
-              try (Lease elsewhere = holdElsewhere("account")) {
-                assertThat(elsewhere.isHeld()).isTrue();
-                assertThat(context.getBean(Lookup.class).run(Optional.of("ran"))).isEmpty();
-              }
-            });
+        .run(context -> {
+          try (Lease elsewhere = holdElsewhere("account")) {
+            assertThat(elsewhere.isHeld()).isTrue();
+            assertThat(context.getBean(Lookup.class).run(Optional.of("ran"))).isEmpty();
+          }
+        });
   }
 
   @Test
@@ -96,27 +95,25 @@ class FallbackTest extends LockFixture {
     application()
         .withUserConfiguration(TransactionTest.Managed.class)
         .withBean(Accounts.class)
-        .run(
-            context -> {
-              try (Lease elsewhere = holdElsewhere("account")) {
-                assertThat(elsewhere.isHeld()).isTrue();
-                assertThat(context.getBean(Accounts.class).close()).isTrue();
-              }
-            });
+        .run(context -> {
+          try (Lease elsewhere = holdElsewhere("account")) {
+            assertThat(elsewhere.isHeld()).isTrue();
+            assertThat(context.getBean(Accounts.class).close()).isTrue();
+          }
+        });
   }
 
   @Test
   void fallbackOfALockedClass_isNotLockedItself() {
     application()
         .withBean(Whole.class)
-        .run(
-            context -> {
-              assertThat(context.getBean(Whole.class).run()).isEqualTo("locked 1");
-              try (Lease elsewhere = holdElsewhere("account")) {
-                assertThat(elsewhere.isHeld()).isTrue();
-                assertThat(context.getBean(Whole.class).run()).isEqualTo("fallback 0");
-              }
-            });
+        .run(context -> {
+          assertThat(context.getBean(Whole.class).run()).isEqualTo("locked 1");
+          try (Lease elsewhere = holdElsewhere("account")) {
+            assertThat(elsewhere.isHeld()).isTrue();
+            assertThat(context.getBean(Whole.class).run()).isEqualTo("fallback 0");
+          }
+        });
   }
 
   @Test
@@ -126,13 +123,12 @@ class FallbackTest extends LockFixture {
     try {
       application()
           .withBean(Job.class)
-          .run(
-              context -> {
-                try (Lease elsewhere = holdElsewhere("account")) {
-                  assertThat(elsewhere.isHeld()).isTrue();
-                  context.getBean(Job.class).report();
-                }
-              });
+          .run(context -> {
+            try (Lease elsewhere = holdElsewhere("account")) {
+              assertThat(elsewhere.isHeld()).isTrue();
+              context.getBean(Job.class).report();
+            }
+          });
     } finally {
       logger.setLevel(null);
     }

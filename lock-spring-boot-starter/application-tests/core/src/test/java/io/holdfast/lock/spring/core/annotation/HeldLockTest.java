@@ -71,38 +71,33 @@ class HeldLockTest extends LockFixture {
 
   @Test
   void current_namesEachLockOfTheCall() {
-    run(
-        accounts ->
-            assertThat(accounts.fenced(List.of("1", "2"), HeldLock::current))
-                .extracting(HeldLock::name)
-                .containsExactly("account:1", "account:2"));
+    run(accounts ->
+        assertThat(accounts.fenced(List.of("1", "2"), HeldLock::current))
+            .extracting(HeldLock::name)
+            .containsExactly("account:1", "account:2"));
   }
 
   @Test
   void current_hasTheFencingTokenOfEachLock() {
-    run(
-        accounts ->
-            assertThat(accounts.fenced(List.of("1", "2"), HeldLock::current))
-                .allSatisfy(lock -> assertThat(lock.fencingToken()).isPositive()));
+    run(accounts ->
+        assertThat(accounts.fenced(List.of("1", "2"), HeldLock::current))
+            .allSatisfy(lock -> assertThat(lock.fencingToken()).isPositive()));
   }
 
   @Test
   void current_inANestedCall_hasTheInnermostLockFirst() {
-    run(
-        accounts ->
-            assertThat(
-                    accounts.fenced(List.of("1"), () -> accounts.plain(() -> HeldLock.current())))
-                .extracting(HeldLock::name, HeldLock::fenced)
-                .containsExactly(tuple("plain", false), tuple("account:1", true)));
+    run(accounts ->
+        assertThat(accounts.fenced(List.of("1"), () -> accounts.plain(() -> HeldLock.current())))
+            .extracting(HeldLock::name, HeldLock::fenced)
+            .containsExactly(tuple("plain", false), tuple("account:1", true)));
   }
 
   @Test
   void fencedAttribute_reachesTheLock() {
-    run(
-        accounts ->
-            assertThat(accounts.unfenced(HeldLock::current))
-                .extracting(HeldLock::fenced)
-                .containsExactly(false));
+    run(accounts ->
+        assertThat(accounts.unfenced(HeldLock::current))
+            .extracting(HeldLock::fenced)
+            .containsExactly(false));
   }
 
   @Test
@@ -110,20 +105,18 @@ class HeldLockTest extends LockFixture {
     application()
         .withBean(NoDatabases.class)
         .withBean(FencedReader.class)
-        .run(
-            context ->
-                assertThat(context)
-                    .getFailure()
-                    .hasStackTraceContaining("several calls can hold its READ lock at once"));
+        .run(context ->
+            assertThat(context)
+                .getFailure()
+                .hasStackTraceContaining("several calls can hold its READ lock at once"));
   }
 
   @Test
   void currentToken_isThatOfTheParameter() {
-    run(
-        accounts -> {
-          List<FencingToken> tokens = accounts.tokens(new FencingToken(0));
-          assertThat(tokens.get(1)).isEqualTo(tokens.get(0));
-        });
+    run(accounts -> {
+      List<FencingToken> tokens = accounts.tokens(new FencingToken(0));
+      assertThat(tokens.get(1)).isEqualTo(tokens.get(0));
+    });
   }
 
   @Test
@@ -131,12 +124,11 @@ class HeldLockTest extends LockFixture {
     application()
         .withBean(NoDatabases.class)
         .withBean(Accounts.class)
-        .run(
-            context -> {
-              ApplicationEventPublisher publisher = context;
-              publisher.publishEvent("closed");
-              assertThat(context.getBean(Accounts.class).ofEvent().value()).isPositive();
-            });
+        .run(context -> {
+          ApplicationEventPublisher publisher = context;
+          publisher.publishEvent("closed");
+          assertThat(context.getBean(Accounts.class).ofEvent().value()).isPositive();
+        });
   }
 
   @Test

@@ -29,18 +29,17 @@ class InvalidAnnotationTest extends LockFixture {
 
   private static void assertRejected(
       ApplicationContextRunner application, String problem, String action) {
-    application.run(
-        context -> {
-          assertThat(context).hasFailed();
-          Throwable failure = context.getStartupFailure();
-          while (!(failure instanceof LockDeclarationException) && failure.getCause() != null) {
-            failure = failure.getCause();
-          }
-          assertThat(failure)
-              .isInstanceOf(LockDeclarationException.class)
-              .hasMessageContaining(problem);
-          assertThat(((LockDeclarationException) failure).action()).contains(action);
-        });
+    application.run(context -> {
+      assertThat(context).hasFailed();
+      Throwable failure = context.getStartupFailure();
+      while (!(failure instanceof LockDeclarationException) && failure.getCause() != null) {
+        failure = failure.getCause();
+      }
+      assertThat(failure)
+          .isInstanceOf(LockDeclarationException.class)
+          .hasMessageContaining(problem);
+      assertThat(((LockDeclarationException) failure).action()).contains(action);
+    });
   }
 
   static class Nameless {
@@ -424,12 +423,11 @@ class InvalidAnnotationTest extends LockFixture {
   void beanWithoutItsProxy() {
     application()
         .withUserConfiguration(TooEarly.class)
-        .run(
-            context ->
-                assertThat(context)
-                    .getFailure()
-                    .hasStackTraceContaining("no proxy with the lock interceptor")
-                    .hasStackTraceContaining("ObjectProvider"));
+        .run(context ->
+            assertThat(context)
+                .getFailure()
+                .hasStackTraceContaining("no proxy with the lock interceptor")
+                .hasStackTraceContaining("ObjectProvider"));
   }
 
   /** Has a method that is not in its interface. */
@@ -449,12 +447,11 @@ class InvalidAnnotationTest extends LockFixture {
     application()
         .withPropertyValues("spring.aop.proxy-target-class=false")
         .withBean("implementing", Implementing.class)
-        .run(
-            context ->
-                assertThat(context)
-                    .getFailure()
-                    .hasStackTraceContaining("only implements interfaces")
-                    .hasStackTraceContaining("proxy-target-class=true"));
+        .run(context ->
+            assertThat(context)
+                .getFailure()
+                .hasStackTraceContaining("only implements interfaces")
+                .hasStackTraceContaining("proxy-target-class=true"));
   }
 
   @Test

@@ -103,21 +103,19 @@ class KotlinFallbackTest extends LockFixture {
   void fallback_withoutSuspend_isRejected() {
     application()
         .withBean(FallbackWithoutSuspend.class)
-        .run(
-            context ->
-                assertThat(context)
-                    .getFailure()
-                    .hasStackTraceContaining("Add it as a suspend function"));
+        .run(context ->
+            assertThat(context)
+                .getFailure()
+                .hasStackTraceContaining("Add it as a suspend function"));
   }
 
   @Test
   void fallbacks_thatDifferOnlyInValueClasses_areRejected() {
     application()
         .withBean(OverloadedFallbacks.class)
-        .run(
-            context ->
-                assertThat(context)
-                    .getFailure()
-                    .hasStackTraceContaining("several functions named otherwise"));
+        .run(context ->
+            assertThat(context)
+                .getFailure()
+                .hasStackTraceContaining("several functions named otherwise"));
   }
 }

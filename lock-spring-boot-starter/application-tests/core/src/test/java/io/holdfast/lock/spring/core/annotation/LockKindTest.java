@@ -64,42 +64,39 @@ class LockKindTest extends LockFixture {
 
   @Test
   void readers_shareTheLock() {
-    inLibrary(
-        library -> {
-          CompletableFuture<String> until = new CompletableFuture<>();
-          CompletableFuture<String> first = library.read(until);
-          CompletableFuture<String> second = library.read(until);
-          until.complete("read");
-          assertThat(first.join() + second.join()).isEqualTo("readread");
-        });
+    inLibrary(library -> {
+      CompletableFuture<String> until = new CompletableFuture<>();
+      CompletableFuture<String> first = library.read(until);
+      CompletableFuture<String> second = library.read(until);
+      until.complete("read");
+      assertThat(first.join() + second.join()).isEqualTo("readread");
+    });
   }
 
   @Test
   void reader_excludesAWriter() {
-    inLibrary(
-        library -> {
-          CompletableFuture<String> until = new CompletableFuture<>();
-          CompletableFuture<String> reader = library.read(until);
-          assertThat(CompletableFuture.supplyAsync(() -> catchThrowable(library::write)).join())
-              .isInstanceOf(LockTimeoutException.class);
-          until.complete("read");
-          reader.join();
-          library.write();
-        });
+    inLibrary(library -> {
+      CompletableFuture<String> until = new CompletableFuture<>();
+      CompletableFuture<String> reader = library.read(until);
+      assertThat(CompletableFuture.supplyAsync(() -> catchThrowable(library::write)).join())
+          .isInstanceOf(LockTimeoutException.class);
+      until.complete("read");
+      reader.join();
+      library.write();
+    });
   }
 
   @Test
   void permits_areLimitedToTheDeclaredNumber() {
-    inLibrary(
-        library -> {
-          CompletableFuture<String> until = new CompletableFuture<>();
-          CompletableFuture<String> first = library.sit(until);
-          CompletableFuture<String> second = library.sit(until);
-          CompletableFuture<String> third = library.sit(until);
-          assertThat(catchThrowable(third::join)).hasCauseInstanceOf(LockTimeoutException.class);
-          until.complete("sat");
-          assertThat(first.join() + second.join()).isEqualTo("satsat");
-        });
+    inLibrary(library -> {
+      CompletableFuture<String> until = new CompletableFuture<>();
+      CompletableFuture<String> first = library.sit(until);
+      CompletableFuture<String> second = library.sit(until);
+      CompletableFuture<String> third = library.sit(until);
+      assertThat(catchThrowable(third::join)).hasCauseInstanceOf(LockTimeoutException.class);
+      until.complete("sat");
+      assertThat(first.join() + second.join()).isEqualTo("satsat");
+    });
   }
 
   @Test
@@ -109,15 +106,14 @@ class LockKindTest extends LockFixture {
 
   @Test
   void severalKeys_withOneTaken_releaseTheOthers() {
-    inLibrary(
-        library -> {
-          try (Lease elsewhere = holdElsewhere("shelf:2")) {
-            assertThat(elsewhere.isHeld()).isTrue();
-            assertThat(catchThrowable(() -> library.bothAreFree("1", "2")))
-                .isInstanceOf(LockTimeoutException.class);
-            Awaitility.await().until(() -> isFree("shelf:1"));
-          }
-        });
+    inLibrary(library -> {
+      try (Lease elsewhere = holdElsewhere("shelf:2")) {
+        assertThat(elsewhere.isHeld()).isTrue();
+        assertThat(catchThrowable(() -> library.bothAreFree("1", "2")))
+            .isInstanceOf(LockTimeoutException.class);
+        Awaitility.await().until(() -> isFree("shelf:1"));
+      }
+    });
   }
 
   @Test
@@ -132,10 +128,9 @@ class LockKindTest extends LockFixture {
 
   @Test
   void emptyCollectionAsKey_isRejected() {
-    inLibrary(
-        library ->
-            assertThatIllegalArgumentException()
-                .isThrownBy(() -> library.anyIsFree(List.of()))
-                .withMessageContaining("nothing to lock"));
+    inLibrary(library ->
+        assertThatIllegalArgumentException()
+            .isThrownBy(() -> library.anyIsFree(List.of()))
+            .withMessageContaining("nothing to lock"));
   }
 }

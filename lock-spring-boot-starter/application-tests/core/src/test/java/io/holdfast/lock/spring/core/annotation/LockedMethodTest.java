@@ -248,11 +248,10 @@ class LockedMethodTest extends LockFixture {
 
   @Test
   void lock_isHeldInsideTheMethodAndFreeAfterwards() {
-    inShop(
-        shop -> {
-          assertThat(shop.isFreeInside()).isFalse();
-          assertThat(isFree("shop")).isTrue();
-        });
+    inShop(shop -> {
+      assertThat(shop.isFreeInside()).isFalse();
+      assertThat(isFree("shop")).isTrue();
+    });
   }
 
   @Test
@@ -282,88 +281,80 @@ class LockedMethodTest extends LockFixture {
 
   @Test
   void nullKey_isRejected() {
-    inShop(
-        shop ->
-            assertThatIllegalArgumentException()
-                .isThrownBy(() -> shop.isFreeInside((String) null))
-                .withMessageContaining("#{#id}")
-                .withMessageContaining("is null"));
+    inShop(shop ->
+        assertThatIllegalArgumentException()
+            .isThrownBy(() -> shop.isFreeInside((String) null))
+            .withMessageContaining("#{#id}")
+            .withMessageContaining("is null"));
   }
 
   @Test
   void blankKey_isRejected() {
-    inShop(
-        shop ->
-            assertThatIllegalArgumentException()
-                .isThrownBy(() -> shop.isFreeInside(" "))
-                .withMessageContaining("is blank"));
+    inShop(shop ->
+        assertThatIllegalArgumentException()
+            .isThrownBy(() -> shop.isFreeInside(" "))
+            .withMessageContaining("is blank"));
   }
 
   @Test
   void keyWithoutToString_isRejected() {
-    inShop(
-        shop ->
-            assertThatIllegalArgumentException()
-                .isThrownBy(() -> shop.nameless(new Order("7", new Object())))
-                .withMessageContaining("no toString()"));
+    inShop(shop ->
+        assertThatIllegalArgumentException()
+            .isThrownBy(() -> shop.nameless(new Order("7", new Object())))
+            .withMessageContaining("no toString()"));
   }
 
   @Test
   void takenLock_throwsAfterTheWaitTime() {
-    inShop(
-        shop -> {
-          try (Lease elsewhere = holdElsewhere("shop:once")) {
-            assertThat(elsewhere.isHeld()).isTrue();
-            assertThat(catchThrowable(shop::once)).isInstanceOf(LockTimeoutException.class);
-          }
-        });
+    inShop(shop -> {
+      try (Lease elsewhere = holdElsewhere("shop:once")) {
+        assertThat(elsewhere.isHeld()).isTrue();
+        assertThat(catchThrowable(shop::once)).isInstanceOf(LockTimeoutException.class);
+      }
+    });
   }
 
   @Test
   void interruptedWait_throwsAndKeepsTheInterrupt() {
-    inShop(
-        shop -> {
-          try (Lease elsewhere = holdElsewhere("shop:patient")) {
-            assertThat(elsewhere.isHeld()).isTrue();
-            Thread.currentThread().interrupt();
-            assertThat(catchThrowable(shop::patient)).isInstanceOf(LockInterruptedException.class);
-            assertThat(Thread.interrupted()).isTrue();
-          }
-        });
+    inShop(shop -> {
+      try (Lease elsewhere = holdElsewhere("shop:patient")) {
+        assertThat(elsewhere.isHeld()).isTrue();
+        Thread.currentThread().interrupt();
+        assertThat(catchThrowable(shop::patient)).isInstanceOf(LockInterruptedException.class);
+        assertThat(Thread.interrupted()).isTrue();
+      }
+    });
   }
 
   @Test
   void interruptedWait_ofADeclaringMethod_throwsInterruptedException() {
-    inShop(
-        shop -> {
-          try (Lease elsewhere = holdElsewhere("shop:patient")) {
-            assertThat(elsewhere.isHeld()).isTrue();
-            Thread.currentThread().interrupt();
-            assertThat(catchThrowable(shop::patientAndDeclared))
-                .isInstanceOf(InterruptedException.class);
-          } finally {
-            assertThat(Thread.interrupted()).isFalse();
-          }
-        });
+    inShop(shop -> {
+      try (Lease elsewhere = holdElsewhere("shop:patient")) {
+        assertThat(elsewhere.isHeld()).isTrue();
+        Thread.currentThread().interrupt();
+        assertThat(catchThrowable(shop::patientAndDeclared))
+            .isInstanceOf(InterruptedException.class);
+      } finally {
+        assertThat(Thread.interrupted()).isFalse();
+      }
+    });
   }
 
   @Test
   void exceptionOfTheMethod_isRethrownAfterTheRelease() {
-    inShop(
-        shop -> {
-          assertThat(catchThrowable(shop::fails)).hasMessage("of the body");
-          assertThat(isFree("shop:throws")).isTrue();
-        });
+    inShop(shop -> {
+      assertThat(catchThrowable(shop::fails)).hasMessage("of the body");
+      assertThat(isFree("shop:throws")).isTrue();
+    });
   }
 
   @Test
   void fencingToken_isFilledInAndIncreases() {
-    inShop(
-        shop -> {
-          long first = shop.token(null, "x");
-          assertThat(first).isPositive();
-          assertThat(shop.token(null, "x")).isGreaterThan(first);
-        });
+    inShop(shop -> {
+      long first = shop.token(null, "x");
+      assertThat(first).isPositive();
+      assertThat(shop.token(null, "x")).isGreaterThan(first);
+    });
   }
 
   @Test
@@ -373,43 +364,39 @@ class LockedMethodTest extends LockFixture {
 
   @Test
   void lockAssert_forAnotherLock_throws() {
-    inShop(
-        shop ->
-            assertThat(catchThrowable(shop::assertsAnother))
-                .isInstanceOf(IllegalStateException.class)
-                .hasMessageContaining("shop:other"));
+    inShop(shop ->
+        assertThat(catchThrowable(shop::assertsAnother))
+            .isInstanceOf(IllegalStateException.class)
+            .hasMessageContaining("shop:other"));
   }
 
   @Test
   void lockAssert_afterSelfInvocation_throws() {
-    inShop(
-        shop ->
-            assertThat(catchThrowable(shop::callsItself))
-                .isInstanceOf(IllegalStateException.class)
-                .hasMessageContaining("within its own object"));
+    inShop(shop ->
+        assertThat(catchThrowable(shop::callsItself))
+            .isInstanceOf(IllegalStateException.class)
+            .hasMessageContaining("within its own object"));
   }
 
   @Test
   void minHold_keepsTheLockAfterTheMethod() {
-    inShop(
-        shop -> {
-          shop.atLeast();
-          assertThat(isFree("shop:min")).isFalse();
+    inShop(shop -> {
+      shop.atLeast();
+      assertThat(isFree("shop:min")).isFalse();
 
-          redis().advance(Duration.ofMinutes(9));
-          assertThat(isFree("shop:min")).isFalse();
+      redis().advance(Duration.ofMinutes(9));
+      assertThat(isFree("shop:min")).isFalse();
 
-          redis().advance(Duration.ofMinutes(2));
-          assertThat(isFree("shop:min")).isTrue();
-        });
+      redis().advance(Duration.ofMinutes(2));
+      assertThat(isFree("shop:min")).isTrue();
+    });
   }
 
   @Test
   void maxHold_losesTheLease() {
-    inShop(
-        shop ->
-            assertThat(catchThrowable(shop::atMost))
-                .isInstanceOf(io.holdfast.lock.LeaseLostException.class));
+    inShop(shop ->
+        assertThat(catchThrowable(shop::atMost))
+            .isInstanceOf(io.holdfast.lock.LeaseLostException.class));
   }
 
   @Test
@@ -419,24 +406,21 @@ class LockedMethodTest extends LockFixture {
 
   @Test
   void nestedCallForAnotherLock_holdsBoth() {
-    inShop(
-        shop ->
-            shop.around(
-                () -> {
-                  assertThat(shop.isFreeInside()).isFalse();
-                  assertThat(isFree("shop:outer")).isFalse();
-                  assertThat(isFree("shop")).isTrue();
-                }));
+    inShop(shop ->
+        shop.around(() -> {
+          assertThat(shop.isFreeInside()).isFalse();
+          assertThat(isFree("shop:outer")).isFalse();
+          assertThat(isFree("shop")).isTrue();
+        }));
   }
 
   @Test
   void nestedCallForTheSameLock_joinsIt() {
     shopping()
-        .run(
-            context -> {
-              assertThat(context.getBean(Nesting.class).joins()).isFalse();
-              assertThat(isFree("shop")).isTrue();
-            });
+        .run(context -> {
+          assertThat(context.getBean(Nesting.class).joins()).isFalse();
+          assertThat(isFree("shop")).isTrue();
+        });
   }
 
   @Test
@@ -474,10 +458,9 @@ class LockedMethodTest extends LockFixture {
   @Test
   void callOfABridgeMethod_locks() {
     shopping()
-        .run(
-            context -> {
-              Generic<Integer> bean = context.getBean(Specific.class);
-              assertThat(bean.isFreeInside(7)).isFalse();
-            });
+        .run(context -> {
+          Generic<Integer> bean = context.getBean(Specific.class);
+          assertThat(bean.isFreeInside(7)).isFalse();
+        });
   }
 }

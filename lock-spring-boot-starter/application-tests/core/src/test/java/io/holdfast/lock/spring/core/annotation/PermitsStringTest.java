@@ -45,13 +45,12 @@ class PermitsStringTest extends LockFixture {
     application()
         .withBean(bean)
         .withPropertyValues(properties)
-        .run(
-            context ->
-                assertThat(context)
-                    .getFailure()
-                    .rootCause()
-                    .isInstanceOf(LockDeclarationException.class)
-                    .hasMessageContaining(problem));
+        .run(context ->
+            assertThat(context)
+                .getFailure()
+                .rootCause()
+                .isInstanceOf(LockDeclarationException.class)
+                .hasMessageContaining(problem));
   }
 
   @ParameterizedTest
@@ -61,19 +60,18 @@ class PermitsStringTest extends LockFixture {
         .withBean(Geocoder.class)
         .withBean("quota", Quota.class, () -> new Quota(4))
         .withPropertyValues("geocoder.limit=" + text)
-        .run(
-            context -> {
-              CompletableFuture<String> until = new CompletableFuture<>();
-              List<CompletableFuture<String>> calls =
-                  Stream.generate(() -> context.getBean(Geocoder.class).locate(until))
-                      .limit(5)
-                      .toList();
-              until.complete("found");
+        .run(context -> {
+          CompletableFuture<String> until = new CompletableFuture<>();
+          List<CompletableFuture<String>> calls =
+              Stream.generate(() -> context.getBean(Geocoder.class).locate(until))
+                  .limit(5)
+                  .toList();
+          until.complete("found");
 
-              assertThat(calls.stream().map(call -> call.exceptionally(busy -> "busy").join()))
-                  .filteredOn("found"::equals)
-                  .hasSize(limit);
-            });
+          assertThat(calls.stream().map(call -> call.exceptionally(busy -> "busy").join()))
+              .filteredOn("found"::equals)
+              .hasSize(limit);
+        });
   }
 
   @ParameterizedTest

@@ -89,11 +89,10 @@ class ReleaseOnExceptionTest extends LockFixture {
   }
 
   private static void assertFreedBy(String id, Consumer<Forms> failingCall) {
-    withForms(
-        forms -> {
-          assertThatThrownBy(() -> failingCall.accept(forms)).hasMessageContaining("invalid form");
-          assertThat(isFree("form:" + id)).isTrue();
-        });
+    withForms(forms -> {
+      assertThatThrownBy(() -> failingCall.accept(forms)).hasMessageContaining("invalid form");
+      assertThat(isFree("form:" + id)).isTrue();
+    });
   }
 
   @Test
@@ -120,42 +119,38 @@ class ReleaseOnExceptionTest extends LockFixture {
 
   @Test
   void nestedCallThatFails_leavesTheLockOfAnOuterCallThatSucceeds() {
-    withForms(
-        forms -> {
-          forms.call(
-              "e",
-              () -> {
-                assertThatThrownBy(() -> forms.call("e", ReleaseOnExceptionTest::fail));
-                return "done";
-              });
+    withForms(forms -> {
+      forms.call(
+          "e",
+          () -> {
+            assertThatThrownBy(() -> forms.call("e", ReleaseOnExceptionTest::fail));
+            return "done";
+          });
 
-          assertThat(isFree("form:e")).isFalse();
-        });
+      assertThat(isFree("form:e")).isFalse();
+    });
   }
 
   @Test
   void exceptionWithinATransaction_freesTheLockAtItsEnd() {
-    withForms(
-        forms -> {
-          new TransactionTemplate(new Transactions())
-              .executeWithoutResult(
-                  status -> {
-                    assertThatThrownBy(() -> forms.call("f", ReleaseOnExceptionTest::fail));
-                    assertThat(isFree("form:f")).isFalse();
-                  });
+    withForms(forms -> {
+      new TransactionTemplate(new Transactions())
+          .executeWithoutResult(status -> {
+            assertThatThrownBy(() -> forms.call("f", ReleaseOnExceptionTest::fail));
+            assertThat(isFree("form:f")).isFalse();
+          });
 
-          assertThat(isFree("form:f")).isTrue();
-        });
+      assertThat(isFree("form:f")).isTrue();
+    });
   }
 
   private static void assertFreeAfter(
       String id, boolean isFree, BiConsumer<Forms, TransactionStatus> transaction) {
-    withForms(
-        forms -> {
-          new TransactionTemplate(new Transactions())
-              .executeWithoutResult(status -> transaction.accept(forms, status));
-          assertThat(isFree("form:" + id)).isEqualTo(isFree);
-        });
+    withForms(forms -> {
+      new TransactionTemplate(new Transactions())
+          .executeWithoutResult(status -> transaction.accept(forms, status));
+      assertThat(isFree("form:" + id)).isEqualTo(isFree);
+    });
   }
 
   @Test
@@ -215,16 +210,14 @@ class ReleaseOnExceptionTest extends LockFixture {
 
   @Test
   void successfulRepetitionWithinATransaction_keepsTheLock() {
-    withForms(
-        forms -> {
-          new TransactionTemplate(new Transactions())
-              .executeWithoutResult(
-                  status -> {
-                    assertThatThrownBy(() -> forms.call("g", ReleaseOnExceptionTest::fail));
-                    forms.call("g", () -> "done");
-                  });
+    withForms(forms -> {
+      new TransactionTemplate(new Transactions())
+          .executeWithoutResult(status -> {
+            assertThatThrownBy(() -> forms.call("g", ReleaseOnExceptionTest::fail));
+            forms.call("g", () -> "done");
+          });
 
-          assertThat(isFree("form:g")).isFalse();
-        });
+      assertThat(isFree("form:g")).isFalse();
+    });
   }
 }

@@ -105,11 +105,10 @@ class SeveralAnnotationsTest extends LockFixture {
   private static void assertHeld(Function<Shop, List<HeldLock>> call, String... names) {
     application()
         .withBean(Shop.class)
-        .run(
-            context ->
-                assertThat(call.apply(context.getBean(Shop.class)))
-                    .extracting(HeldLock::name)
-                    .containsExactlyInAnyOrder(names));
+        .run(context ->
+            assertThat(call.apply(context.getBean(Shop.class)))
+                .extracting(HeldLock::name)
+                .containsExactlyInAnyOrder(names));
   }
 
   private static void assertRejected(Class<?> bean, String problem) {

@@ -219,10 +219,8 @@ class WebRequestLimitTest extends LockFixture {
     int before = waiters();
     List<CompletableFuture<T>> calls = Stream.generate(call).limit(count).toList();
     await()
-        .until(
-            () ->
-                waiters() + calls.stream().filter(CompletableFuture::isDone).count()
-                    == before + count);
+        .until(() ->
+            waiters() + calls.stream().filter(CompletableFuture::isDone).count() == before + count);
     return calls;
   }
 
@@ -292,11 +290,10 @@ class WebRequestLimitTest extends LockFixture {
 
     time.advance(TEN_SECONDS);
     await()
-        .until(
-            () -> {
-              time.advance(Duration.ofMillis(1)); // The last buyer may have set its timer late.
-              return limit().taken() <= 15;
-            });
+        .until(() -> {
+          time.advance(Duration.ofMillis(1)); // The last buyer may have set its timer late.
+          return limit().taken() <= 15;
+        });
 
     assertThat(get("/page").join()).isEqualTo("page");
     items.forEach(Lease::release);

@@ -118,154 +118,140 @@ class AsyncMethodTest extends LockFixture {
 
   @Test
   void completionStage_holdsUntilItCompletes() {
-    work(
-        proxy -> {
-          CompletionStage<String> result = proxy.stage();
-          assertThat(isFree("stage")).isFalse();
-          target(proxy).stage.complete("done");
-          assertThat(result.toCompletableFuture().join()).isEqualTo("done");
-          assertThat(isFree("stage")).isTrue();
-        });
+    work(proxy -> {
+      CompletionStage<String> result = proxy.stage();
+      assertThat(isFree("stage")).isFalse();
+      target(proxy).stage.complete("done");
+      assertThat(result.toCompletableFuture().join()).isEqualTo("done");
+      assertThat(isFree("stage")).isTrue();
+    });
   }
 
   @Test
   void failedCompletableFuture_releases() {
-    work(
-        proxy -> {
-          CompletableFuture<String> result = proxy.future();
-          target(proxy).stage.completeExceptionally(new IllegalStateException("of the body"));
-          assertThat(catchThrowable(result::join)).hasRootCauseMessage("of the body");
-          assertThat(isFree("future")).isTrue();
-        });
+    work(proxy -> {
+      CompletableFuture<String> result = proxy.future();
+      target(proxy).stage.completeExceptionally(new IllegalStateException("of the body"));
+      assertThat(catchThrowable(result::join)).hasRootCauseMessage("of the body");
+      assertThat(isFree("future")).isTrue();
+    });
   }
 
   @Test
   void completableFuture_cancelledByTheCaller_holdsUntilTheBodyCompletes() {
-    work(
-        proxy -> {
-          CompletableFuture<String> result = proxy.future();
-          assertThat(result.cancel(true)).isTrue();
-          assertThat(isFree("future")).isFalse();
-          target(proxy).stage.complete("done");
-          Awaitility.await().until(() -> isFree("future"));
-        });
+    work(proxy -> {
+      CompletableFuture<String> result = proxy.future();
+      assertThat(result.cancel(true)).isTrue();
+      assertThat(isFree("future")).isFalse();
+      target(proxy).stage.complete("done");
+      Awaitility.await().until(() -> isFree("future"));
+    });
   }
 
   @Test
   void throwingStageMethod_releases() {
-    work(
-        proxy -> {
-          assertThat(catchThrowable(proxy::failsAtOnce)).hasMessage("of the body");
-          Awaitility.await().until(() -> isFree("future"));
-        });
+    work(proxy -> {
+      assertThat(catchThrowable(proxy::failsAtOnce)).hasMessage("of the body");
+      Awaitility.await().until(() -> isFree("future"));
+    });
   }
 
   @Test
   void nestedStage_sharesTheLock_untilItCompletes() {
-    work(
-        proxy -> {
-          proxy.around(() -> assertThat(proxy.inside()).isNotDone());
-          assertThat(isFree("around")).isFalse();
-          target(proxy).stage.complete("done");
-          Awaitility.await().until(() -> isFree("around"));
-        });
+    work(proxy -> {
+      proxy.around(() -> assertThat(proxy.inside()).isNotDone());
+      assertThat(isFree("around")).isFalse();
+      target(proxy).stage.complete("done");
+      Awaitility.await().until(() -> isFree("around"));
+    });
   }
 
   @Test
   void mono_withoutASubscription_acquiresNothing() {
-    work(
-        proxy -> {
-          assertThat(proxy.mono()).isNotNull();
-          assertThat(isFree("mono")).isTrue();
-        });
+    work(proxy -> {
+      assertThat(proxy.mono()).isNotNull();
+      assertThat(isFree("mono")).isTrue();
+    });
   }
 
   @Test
   void mono_holdsUntilItCompletes() {
-    work(
-        proxy -> {
-          CompletableFuture<String> result = proxy.mono().toFuture();
-          Awaitility.await().until(() -> !isFree("mono"));
-          target(proxy).mono.tryEmitValue("done").orThrow();
-          assertThat(result.join()).isEqualTo("done");
-          assertThat(isFree("mono")).isTrue();
-        });
+    work(proxy -> {
+      CompletableFuture<String> result = proxy.mono().toFuture();
+      Awaitility.await().until(() -> !isFree("mono"));
+      target(proxy).mono.tryEmitValue("done").orThrow();
+      assertThat(result.join()).isEqualTo("done");
+      assertThat(isFree("mono")).isTrue();
+    });
   }
 
   @Test
   void failedMono_releases() {
-    work(
-        proxy -> {
-          CompletableFuture<String> result = proxy.mono().toFuture();
-          target(proxy).mono.tryEmitError(new IllegalStateException("of the body")).orThrow();
-          assertThat(catchThrowable(result::join)).hasRootCauseMessage("of the body");
-          assertThat(isFree("mono")).isTrue();
-        });
+    work(proxy -> {
+      CompletableFuture<String> result = proxy.mono().toFuture();
+      target(proxy).mono.tryEmitError(new IllegalStateException("of the body")).orThrow();
+      assertThat(catchThrowable(result::join)).hasRootCauseMessage("of the body");
+      assertThat(isFree("mono")).isTrue();
+    });
   }
 
   @Test
   void cancelledMono_releases() {
-    work(
-        proxy -> {
-          Disposable subscription = proxy.mono().subscribe();
-          Awaitility.await().until(() -> !isFree("mono"));
-          subscription.dispose();
-          Awaitility.await().until(() -> isFree("mono"));
-        });
+    work(proxy -> {
+      Disposable subscription = proxy.mono().subscribe();
+      Awaitility.await().until(() -> !isFree("mono"));
+      subscription.dispose();
+      Awaitility.await().until(() -> isFree("mono"));
+    });
   }
 
   @Test
   void mono_acquiresALeaseForEachSubscription() {
-    work(
-        proxy -> {
-          Mono<Integer> twice = proxy.token(null);
-          assertThat(twice.block()).isEqualTo(1);
-          assertThat(twice.block()).isEqualTo(2);
-          List<Long> tokens = target(proxy).tokens;
-          assertThat(tokens.get(1)).isGreaterThan(tokens.get(0));
-        });
+    work(proxy -> {
+      Mono<Integer> twice = proxy.token(null);
+      assertThat(twice.block()).isEqualTo(1);
+      assertThat(twice.block()).isEqualTo(2);
+      List<Long> tokens = target(proxy).tokens;
+      assertThat(tokens.get(1)).isGreaterThan(tokens.get(0));
+    });
   }
 
   @Test
   void mono_withInterruptOnLoss_failsWhenItsLeaseIsLost() {
-    work(
-        proxy ->
-            assertThat(catchThrowable(() -> proxy.lost().block()))
-                .isInstanceOf(LeaseLostException.class));
+    work(proxy ->
+        assertThat(catchThrowable(() -> proxy.lost().block()))
+            .isInstanceOf(LeaseLostException.class));
   }
 
   @Test
   void flux_holdsUntilItCompletes() {
-    work(
-        proxy -> {
-          CompletableFuture<List<String>> result = proxy.flux().collectList().toFuture();
-          target(proxy).flux.tryEmitNext("a").orThrow();
-          Awaitility.await().until(() -> !isFree("flux"));
-          target(proxy).flux.tryEmitNext("b").orThrow();
-          target(proxy).flux.tryEmitComplete().orThrow();
-          assertThat(result.join()).containsExactly("a", "b");
-          assertThat(isFree("flux")).isTrue();
-        });
+    work(proxy -> {
+      CompletableFuture<List<String>> result = proxy.flux().collectList().toFuture();
+      target(proxy).flux.tryEmitNext("a").orThrow();
+      Awaitility.await().until(() -> !isFree("flux"));
+      target(proxy).flux.tryEmitNext("b").orThrow();
+      target(proxy).flux.tryEmitComplete().orThrow();
+      assertThat(result.join()).containsExactly("a", "b");
+      assertThat(isFree("flux")).isTrue();
+    });
   }
 
   @Test
   void publisher_isTreatedAsAFlux() {
-    work(
-        proxy -> {
-          Disposable subscription = Flux.from(proxy.publisher()).subscribe();
-          Awaitility.await().until(() -> !isFree("publisher"));
-          subscription.dispose();
-          Awaitility.await().until(() -> isFree("publisher"));
-        });
+    work(proxy -> {
+      Disposable subscription = Flux.from(proxy.publisher()).subscribe();
+      Awaitility.await().until(() -> !isFree("publisher"));
+      subscription.dispose();
+      Awaitility.await().until(() -> isFree("publisher"));
+    });
   }
 
   @Test
   void asyncMethod_acquiresItsLockOnItsOwnThread() {
     working()
         .withUserConfiguration(WithAsync.class)
-        .run(
-            context ->
-                assertThat(context.getBean(Work.class).async(Thread.currentThread()).join())
-                    .isEqualTo("elsewhere, locked"));
+        .run(context ->
+            assertThat(context.getBean(Work.class).async(Thread.currentThread()).join())
+                .isEqualTo("elsewhere, locked"));
   }
 }

@@ -81,18 +81,17 @@ class CancelledWorkTest extends LockFixture {
 
   private void assertKeptUntilTheEnd(Function<ApplicationContext, Disposable> call) {
     working()
-        .run(
-            context -> {
-              Disposable subscription = call.apply(context);
-              started.join();
-              subscription.dispose();
-              try {
-                assertStillHeld(context);
-              } finally {
-                end.complete("done");
-              }
-              await().until(() -> isFree(LOCK));
-            });
+        .run(context -> {
+          Disposable subscription = call.apply(context);
+          started.join();
+          subscription.dispose();
+          try {
+            assertStillHeld(context);
+          } finally {
+            end.complete("done");
+          }
+          await().until(() -> isFree(LOCK));
+        });
   }
 
   /** A release that has begun reaches Redis before the next request of the same client. */
@@ -109,9 +108,8 @@ class CancelledWorkTest extends LockFixture {
 
   @Test
   void callableThatBlocks_keepsTheLockUntilItReturns() {
-    assertKeptUntilTheEnd(
-        context ->
-            context.getBean(Work.class).mono(1, () -> Mono.fromCallable(this::block)).subscribe());
+    assertKeptUntilTheEnd(context ->
+        context.getBean(Work.class).mono(1, () -> Mono.fromCallable(this::block)).subscribe());
   }
 
   @Test
@@ -122,31 +120,28 @@ class CancelledWorkTest extends LockFixture {
 
   @Test
   void flow_keepsTheLockDuringItsFinallyBlock() {
-    assertKeptUntilTheEnd(
-        context ->
-            kotlin(context).cleaningUpFlow(1, this::start, Mono.fromFuture(end)).subscribe());
+    assertKeptUntilTheEnd(context ->
+        kotlin(context).cleaningUpFlow(1, this::start, Mono.fromFuture(end)).subscribe());
   }
 
   @Test
   void flow_keepsTheLockOfAnEnclosingCallDuringItsFinallyBlock() {
-    assertKeptUntilTheEnd(
-        context -> {
-          Flux<String> inner =
-              ReactorFlowKt.asFlux(
-                  context
-                      .getBean(SuspendingTransactions.class)
-                      .cleaningUpFlow(2, this::start, Mono.fromFuture(end, true)));
-          return context.getBean(Work.class).mono(1, inner::next).subscribe();
-        });
+    assertKeptUntilTheEnd(context -> {
+      Flux<String> inner =
+          ReactorFlowKt.asFlux(
+              context
+                  .getBean(SuspendingTransactions.class)
+                  .cleaningUpFlow(2, this::start, Mono.fromFuture(end, true)));
+      return context.getBean(Work.class).mono(1, inner::next).subscribe();
+    });
   }
 
   @Test
   void deferred_keepsTheLockUntilItHasCompleted() {
-    assertKeptUntilTheEnd(
-        context -> {
-          kotlinx.coroutines.Job result = kotlin(context).deferred(1, pause());
-          return () -> result.cancel(null);
-        });
+    assertKeptUntilTheEnd(context -> {
+      kotlinx.coroutines.Job result = kotlin(context).deferred(1, pause());
+      return () -> result.cancel(null);
+    });
   }
 
   @Test
@@ -158,14 +153,13 @@ class CancelledWorkTest extends LockFixture {
             .cache();
 
     working()
-        .run(
-            context -> {
-              Disposable call = context.getBean(Work.class).mono(1, () -> shared).subscribe();
-              started.join();
-              call.dispose();
+        .run(context -> {
+          Disposable call = context.getBean(Work.class).mono(1, () -> shared).subscribe();
+          started.join();
+          call.dispose();
 
-              await().until(() -> isFree(LOCK));
-            });
+          await().until(() -> isFree(LOCK));
+        });
   }
 
   /** Takes 30 seconds. */
@@ -184,17 +178,16 @@ class CancelledWorkTest extends LockFixture {
   @Test
   void cancellationByAnOperatorOfTheSubscriber_releasesWhileThatSubscriberRuns() {
     working()
-        .run(
-            context -> {
-              Mono<Integer> first =
-                  context
-                      .getBean(Work.class)
-                      .endless(1)
-                      .next()
-                      .doOnNext(any -> await().until(() -> isFree(LOCK)));
+        .run(context -> {
+          Mono<Integer> first =
+              context
+                  .getBean(Work.class)
+                  .endless(1)
+                  .next()
+                  .doOnNext(any -> await().until(() -> isFree(LOCK)));
 
-              assertThat(first.block()).isOne();
-            });
+          assertThat(first.block()).isOne();
+        });
   }
 
   /** Has a lock of its own, because that lock is still held when the test ends. */
@@ -206,15 +199,14 @@ class CancelledWorkTest extends LockFixture {
 
     working()
         .withPropertyValues("holdfast.lock.shutdown.wait-for-holders=0s")
-        .run(
-            context -> {
-              Disposable call = context.getBean(Work.class).mono(3, () -> both).subscribe();
-              started.join();
-              call.dispose();
+        .run(context -> {
+          Disposable call = context.getBean(Work.class).mono(3, () -> both).subscribe();
+          started.join();
+          call.dispose();
 
-              context.getBean(LockClient.class).lock("other").withLease(lease -> {});
-              assertThat(isFree("account:3")).isFalse();
-            });
+          context.getBean(LockClient.class).lock("other").withLease(lease -> {});
+          assertThat(isFree("account:3")).isFalse();
+        });
   }
 
   @Test
@@ -224,14 +216,13 @@ class CancelledWorkTest extends LockFixture {
         TransactionalOperator.create(database).transactional(inNew(database, pause()));
 
     working()
-        .run(
-            context -> {
-              Disposable call = context.getBean(Work.class).mono(1, () -> both).subscribe();
-              started.join();
-              call.dispose();
+        .run(context -> {
+          Disposable call = context.getBean(Work.class).mono(1, () -> both).subscribe();
+          started.join();
+          call.dispose();
 
-              await().until(() -> isFree(LOCK));
-            });
+          await().until(() -> isFree(LOCK));
+        });
   }
 
   private static Mono<String> inNew(MemoryTransactions database, Mono<String> work) {
@@ -259,25 +250,23 @@ class CancelledWorkTest extends LockFixture {
   void cancellationWhileTheCallersTransactionIsSuspended_doesNotKeepTheLockForEver() {
     MemoryTransactions database = new MemoryTransactions(Mono.empty(), pause().then());
 
-    assertReleasedAfterTheLimit(
-        bean ->
-            TransactionalOperator.create(database)
-                .transactional(bean.permitted(1, () -> inNew(database, Mono.just("done")))));
+    assertReleasedAfterTheLimit(bean ->
+        TransactionalOperator.create(database)
+            .transactional(bean.permitted(1, () -> inNew(database, Mono.just("done")))));
   }
 
   private void assertReleasedAfterTheLimit(Function<Work, Mono<String>> call) {
     working()
         .withPropertyValues("holdfast.lock.lease-time=30s")
-        .run(
-            context -> {
-              Disposable subscription =
-                  call.apply(context.getBean(Work.class))
-                      .subscribe(null, started::completeExceptionally);
-              started.join();
-              subscription.dispose();
+        .run(context -> {
+          Disposable subscription =
+              call.apply(context.getBean(Work.class))
+                  .subscribe(null, started::completeExceptionally);
+          started.join();
+          subscription.dispose();
 
-              assertStillHeld(context);
-              await().until(() -> isFree(LOCK));
-            });
+          assertStillHeld(context);
+          await().until(() -> isFree(LOCK));
+        });
   }
 }

@@ -210,10 +210,9 @@ class FatalErrorTest extends LockFixture {
     application()
         .withUserConfiguration(Scheduling.class)
         .withBean(Report.class)
-        .run(
-            instance -> {
-              DistributedJobs jobs = instance.getBean(DistributedJobs.class);
-              await().until(() -> jobs.reports().get(0), report -> report.lastSuccess() != null);
-            });
+        .run(instance -> {
+          DistributedJobs jobs = instance.getBean(DistributedJobs.class);
+          await().until(() -> jobs.reports().get(0), report -> report.lastSuccess() != null);
+        });
   }
 }

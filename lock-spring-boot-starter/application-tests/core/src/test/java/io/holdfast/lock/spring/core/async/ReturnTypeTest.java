@@ -160,48 +160,44 @@ class ReturnTypeTest extends LockFixture {
   void workWithoutAnEnd_failsTheStart(Class<?> bean) {
     application()
         .withBean(bean)
-        .run(
-            context ->
-                assertThat(context)
-                    .getFailure()
-                    .hasStackTraceContaining("can go on after the lock has been released"));
+        .run(context ->
+            assertThat(context)
+                .getFailure()
+                .hasStackTraceContaining("can go on after the lock has been released"));
   }
 
   @Test
   void deferredResult_outsideOfAController_failsTheStart() {
     application()
         .withBean(Unfinished.PlainDeferredResult.class)
-        .run(
-            context ->
-                assertThat(context)
-                    .getFailure()
-                    .hasStackTraceContaining("only Spring MVC tells when that has ended"));
+        .run(context ->
+            assertThat(context)
+                .getFailure()
+                .hasStackTraceContaining("only Spring MVC tells when that has ended"));
   }
 
   @Test
   void genericMethod_thatReturnsAFuture_holdsTheLockUntilItCompletes() {
     application()
         .withBean(Runner.class)
-        .run(
-            context -> {
-              CompletableFuture<String> work = new CompletableFuture<>();
-              CompletableFuture<String> result = context.getBean(Runner.class).run(() -> work);
-              assertThat(isFree("run")).isFalse();
-              work.complete("done");
-              assertThat(result.join()).isEqualTo("done");
-              assertThat(isFree("run")).isTrue();
-            });
+        .run(context -> {
+          CompletableFuture<String> work = new CompletableFuture<>();
+          CompletableFuture<String> result = context.getBean(Runner.class).run(() -> work);
+          assertThat(isFree("run")).isFalse();
+          work.complete("done");
+          assertThat(result.join()).isEqualTo("done");
+          assertThat(isFree("run")).isTrue();
+        });
   }
 
   @Test
   void genericMethod_thatReturnsAMono_fails() {
     application()
         .withBean(Runner.class)
-        .run(
-            context ->
-                assertThatThrownBy(() -> context.getBean(Runner.class).run(() -> Mono.just("a")))
-                    .isInstanceOf(IllegalStateException.class)
-                    .hasMessageContaining("Declare this return type"));
+        .run(context ->
+            assertThatThrownBy(() -> context.getBean(Runner.class).run(() -> Mono.just("a")))
+                .isInstanceOf(IllegalStateException.class)
+                .hasMessageContaining("Declare this return type"));
   }
 
   /** The calling thread may do other work at that time, so it is not interrupted. */
@@ -209,17 +205,16 @@ class ReturnTypeTest extends LockFixture {
   void interruptOnLoss_ofAFuture_failsTheFuture() {
     application()
         .withBean(Runner.class)
-        .run(
-            context -> {
-              CompletableFuture<String> work = new CompletableFuture<>();
-              CompletableFuture<String> result = context.getBean(Runner.class).async(work);
-              forceRelease("lost");
-              assertThat(result)
-                  .failsWithin(Duration.ofSeconds(30))
-                  .withThrowableThat()
-                  .withCauseInstanceOf(LeaseLostException.class);
-              assertThat(Thread.interrupted()).isFalse();
-              work.complete("too late");
-            });
+        .run(context -> {
+          CompletableFuture<String> work = new CompletableFuture<>();
+          CompletableFuture<String> result = context.getBean(Runner.class).async(work);
+          forceRelease("lost");
+          assertThat(result)
+              .failsWithin(Duration.ofSeconds(30))
+              .withThrowableThat()
+              .withCauseInstanceOf(LeaseLostException.class);
+          assertThat(Thread.interrupted()).isFalse();
+          work.complete("too late");
+        });
   }
 }

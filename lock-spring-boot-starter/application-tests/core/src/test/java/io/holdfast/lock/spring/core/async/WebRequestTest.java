@@ -148,15 +148,14 @@ class WebRequestTest extends LockFixture {
 
     private static <E extends ResponseBodyEmitter> E sending(E emitter) {
       ForkJoinPool.commonPool()
-          .execute(
-              () -> {
-                try {
-                  emitter.send(state());
-                  emitter.complete();
-                } catch (IOException e) {
-                  emitter.completeWithError(e);
-                }
-              });
+          .execute(() -> {
+            try {
+              emitter.send(state());
+              emitter.complete();
+            } catch (IOException e) {
+              emitter.completeWithError(e);
+            }
+          });
       return emitter;
     }
   }
@@ -171,18 +170,16 @@ class WebRequestTest extends LockFixture {
 
     @DistributedLock("export")
     public ServerResponse events(ServerRequest request) {
-      return ServerResponse.sse(
-          events ->
-              ForkJoinPool.commonPool()
-                  .execute(
-                      () -> {
-                        try {
-                          events.send(state());
-                          events.complete();
-                        } catch (IOException e) {
-                          events.error(e);
-                        }
-                      }));
+      return ServerResponse.sse(events ->
+          ForkJoinPool.commonPool()
+              .execute(() -> {
+                try {
+                  events.send(state());
+                  events.complete();
+                } catch (IOException e) {
+                  events.error(e);
+                }
+              }));
     }
   }
 

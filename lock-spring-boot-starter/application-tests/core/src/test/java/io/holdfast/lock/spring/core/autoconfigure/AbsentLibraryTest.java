@@ -51,24 +51,22 @@ class AbsentLibraryTest extends LockFixture {
     bare()
         .withClassLoader(new FilteredClassLoader("io.holdfast.server"))
         .withPropertyValues("holdfast.lock.embedded=true")
-        .run(
-            context ->
-                assertThat(context)
-                    .getFailure()
-                    .rootCause()
-                    .isInstanceOf(LockSetupException.class)
-                    .hasMessageContaining("io.holdfast:lock-test-server"));
+        .run(context ->
+            assertThat(context)
+                .getFailure()
+                .rootCause()
+                .isInstanceOf(LockSetupException.class)
+                .hasMessageContaining("io.holdfast:lock-test-server"));
   }
 
   @Test
   void withoutAnyRedis_theStartFails() {
     bare()
         .withClassLoader(new FilteredClassLoader("org.springframework.data.redis"))
-        .run(
-            context -> {
-              assertThat(context).hasFailed();
-              assertThat(context).getFailure().rootCause().isInstanceOf(LockSetupException.class);
-            });
+        .run(context -> {
+          assertThat(context).hasFailed();
+          assertThat(context).getFailure().rootCause().isInstanceOf(LockSetupException.class);
+        });
   }
 
   @Test

@@ -34,9 +34,8 @@ final class AotBuild implements AutoCloseable {
       build.compile(folder.resolve("sources"), classes);
       this.classPath = build.withFirst(classes);
     }
-    servers.forEach(
-        (name, server) ->
-            this.servers.put(name, client.connect(RedisURI.create(server.uri())).sync()));
+    servers.forEach((name, server) ->
+        this.servers.put(name, client.connect(RedisURI.create(server.uri())).sync()));
   }
 
   /** Runs the application with or without the generated code, and returns its report. */
@@ -56,10 +55,8 @@ final class AotBuild implements AutoCloseable {
   private String findLock() {
     ScanArgs lock = ScanArgs.Builder.matches("*{report}").limit(1000);
     return servers.entrySet().stream()
-        .flatMap(
-            server ->
-                server.getValue().scan(lock).getKeys().stream()
-                    .map(key -> server.getKey() + "/" + key))
+        .flatMap(server ->
+            server.getValue().scan(lock).getKeys().stream().map(key -> server.getKey() + "/" + key))
         .toList()
         .toString();
   }

@@ -96,14 +96,13 @@ class ComponentScanTest extends LockFixture {
     application
         .withPropertyValues("holdfast.lock.wait-time=0s")
         .withBean(Bare.Worker.class)
-        .run(
-            context -> {
-              Bare.Worker worker = context.getBean(Bare.Worker.class);
-              try (Lease held = holdElsewhere("bare:1")) {
-                assertThatThrownBy(() -> worker.work("1"))
-                    .isInstanceOf(LockTimeoutException.class)
-                    .hasMessageContaining(held.lockName());
-              }
-            });
+        .run(context -> {
+          Bare.Worker worker = context.getBean(Bare.Worker.class);
+          try (Lease held = holdElsewhere("bare:1")) {
+            assertThatThrownBy(() -> worker.work("1"))
+                .isInstanceOf(LockTimeoutException.class)
+                .hasMessageContaining(held.lockName());
+          }
+        });
   }
 }

@@ -54,21 +54,17 @@ class ConfigurationWarningTest extends LockFixture {
   @Test
   void embeddedLocks_chosenByATest_areNotLogged(CapturedOutput output) {
     bare()
-        .withInitializer(
-            context ->
-                TestPropertySourceUtils.addInlinedPropertiesToEnvironment(
-                    context, "holdfast.lock.embedded=true"))
+        .withInitializer(context ->
+            TestPropertySourceUtils.addInlinedPropertiesToEnvironment(
+                context, "holdfast.lock.embedded=true"))
         .run(context -> assertThat(context).hasSingleBean(LockClient.class));
     assertThat(output).doesNotContain("LOCKS ARE EMBEDDED");
   }
 
   @Test
   void numberOfLockedMethods_isLogged(CapturedOutput output) {
-    logInfo(
-        () ->
-            application()
-                .withBean(Impatient.class)
-                .run(context -> assertThat(context).hasNotFailed()));
+    logInfo(() ->
+        application().withBean(Impatient.class).run(context -> assertThat(context).hasNotFailed()));
     assertThat(output).contains("Methods with @DistributedLock or @DistributedJob: 1");
   }
 }

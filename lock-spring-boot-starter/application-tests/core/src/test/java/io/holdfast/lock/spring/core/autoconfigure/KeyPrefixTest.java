@@ -40,9 +40,8 @@ class KeyPrefixTest extends LockFixture {
   private static void assertNeedsKeyPrefix(ApplicationContextRunner application) {
     application
         .withBean(Cleanup.class)
-        .run(
-            context ->
-                assertRejected(context, "has no key prefix", "each application and environment"));
+        .run(context ->
+            assertRejected(context, "has no key prefix", "each application and environment"));
   }
 
   @Test
@@ -97,10 +96,9 @@ class KeyPrefixTest extends LockFixture {
     withoutKeyPrefix()
         .withPropertyValues("holdfast.lock.key-prefix=shop")
         .withBean(LockClient.class, () -> connect(redis().uri()))
-        .run(
-            context ->
-                assertRejected(
-                    context, "own LockClient bean has the default prefix", "Call keyPrefix"));
+        .run(context ->
+            assertRejected(
+                context, "own LockClient bean has the default prefix", "Call keyPrefix"));
   }
 
   @Test

@@ -158,10 +158,9 @@ class OwnClassPathTest extends LockFixture {
       try (OwnClassPath application = LIBRARIES.child(sources)) {
         assertThat(application.call("shop.Shop", "run", (Object) onRedis())).isEqualTo(lock);
         Awaitility.await()
-            .until(
-                () ->
-                    Thread.getAllStackTraces().keySet().stream()
-                        .noneMatch(thread -> thread.getContextClassLoader() == application));
+            .until(() ->
+                Thread.getAllStackTraces().keySet().stream()
+                    .noneMatch(thread -> thread.getContextClassLoader() == application));
       }
     }
   }

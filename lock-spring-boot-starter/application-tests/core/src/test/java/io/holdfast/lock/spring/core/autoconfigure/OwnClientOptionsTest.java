@@ -90,10 +90,9 @@ class OwnClientOptionsTest extends LockFixture {
 
   private static void assertValidity(
       ApplicationContextRunner application, Function<Orders, Duration> call, Duration expected) {
-    application.run(
-        context ->
-            assertThat(call.apply(context.getBean(Orders.class)))
-                .isCloseTo(expected, Duration.ofMinutes(10)));
+    application.run(context ->
+        assertThat(call.apply(context.getBean(Orders.class)))
+            .isCloseTo(expected, Duration.ofMinutes(10)));
   }
 
   @Test
@@ -135,20 +134,19 @@ class OwnClientOptionsTest extends LockFixture {
   @Test
   void interruptOnLoss_ofTheClient_failsAStageAndInterruptsNoThread() {
     withOwnClient(options().interruptOnLoss(true))
-        .run(
-            context -> {
-              CompletableFuture<Void> work = new CompletableFuture<>();
-              CompletableFuture<Void> result = context.getBean(Orders.class).finish(work);
+        .run(context -> {
+          CompletableFuture<Void> work = new CompletableFuture<>();
+          CompletableFuture<Void> result = context.getBean(Orders.class).finish(work);
 
-              rival().admin().forceRelease("lost");
+          rival().admin().forceRelease("lost");
 
-              assertThat(result)
-                  .failsWithin(Duration.ofMinutes(1))
-                  .withThrowableOfType(ExecutionException.class)
-                  .withCauseInstanceOf(LeaseLostException.class);
-              assertThat(Thread.interrupted()).isFalse();
-              work.complete(null);
-            });
+          assertThat(result)
+              .failsWithin(Duration.ofMinutes(1))
+              .withThrowableOfType(ExecutionException.class)
+              .withCauseInstanceOf(LeaseLostException.class);
+          assertThat(Thread.interrupted()).isFalse();
+          work.complete(null);
+        });
   }
 
   @Test
@@ -158,18 +156,15 @@ class OwnClientOptionsTest extends LockFixture {
         new LockConfiguration(Instant.now(), "task", lockAtMostFor, Duration.ZERO);
 
     withOwnClient(options().maxHold(TWO_HOURS))
-        .run(
-            context -> {
-              SimpleLock lock =
-                  new HoldfastLockProvider(context.getBean(LockClient.class))
-                      .lock(task)
-                      .orElseThrow();
-              Duration validity =
-                  context.getBean(LockClient.class).admin().localLeases().get(0).validity();
-              lock.unlock();
+        .run(context -> {
+          SimpleLock lock =
+              new HoldfastLockProvider(context.getBean(LockClient.class)).lock(task).orElseThrow();
+          Duration validity =
+              context.getBean(LockClient.class).admin().localLeases().get(0).validity();
+          lock.unlock();
 
-              assertThat(validity).isCloseTo(lockAtMostFor, Duration.ofMinutes(10));
-            });
+          assertThat(validity).isCloseTo(lockAtMostFor, Duration.ofMinutes(10));
+        });
   }
 
   @Test

@@ -118,15 +118,14 @@ class QuorumWarningsTest extends LockFixture {
         .withBean("quorum", LockClient.class, () -> quorum, bean -> bean.setPrimary(true))
         .withBean(Shop.class)
         .withBean(Reports.class)
-        .run(
-            context -> {
-              context
-                  .getBean(Shop.class)
-                  .read(() -> assertThat(quorum.admin().localLeases()).hasSize(1));
-              context
-                  .getBean(Reports.class)
-                  .report(() -> assertThat(single.admin().localLeases()).hasSize(1));
-            });
+        .run(context -> {
+          context
+              .getBean(Shop.class)
+              .read(() -> assertThat(quorum.admin().localLeases()).hasSize(1));
+          context
+              .getBean(Reports.class)
+              .report(() -> assertThat(single.admin().localLeases()).hasSize(1));
+        });
 
     assertThat(warnings(output)).hasSize(2).allMatch(line -> line.contains("Shop"));
   }

@@ -51,9 +51,8 @@ class SwitchTest extends LockFixture {
   })
   void spellingOfTrue_locksMethods(String name, String value) {
     with(application(), name, value)
-        .run(
-            context ->
-                assertThat(context.getBean(Bare.Worker.class).work("1")).isEqualTo("locked"));
+        .run(context ->
+            assertThat(context.getBean(Bare.Worker.class).work("1")).isEqualTo("locked"));
   }
 
   @ParameterizedTest
@@ -87,9 +86,8 @@ class SwitchTest extends LockFixture {
         .withBean(PropertySourcesPlaceholderConfigurer.class)
         .withUserConfiguration(Greeting.class)
         .withPropertyValues("greeting=hello")
-        .run(
-            context ->
-                assertThat(context.getBean(AtomicReference.class).toString()).isEqualTo("hello"));
+        .run(context ->
+            assertThat(context.getBean(AtomicReference.class).toString()).isEqualTo("hello"));
   }
 
   /** Spring reads the nested classes of a configuration only if it is a component. */
@@ -100,9 +98,8 @@ class SwitchTest extends LockFixture {
         .withPropertyValues("holdfast.lock.embedded=true")
         .withUserConfiguration(LockAutoConfiguration.class, OwnAnnotations.class)
         .withBean(Bare.Worker.class)
-        .run(
-            context ->
-                assertThat(context.getBean(Bare.Worker.class).work("1")).isEqualTo("locked"));
+        .run(context ->
+            assertThat(context.getBean(Bare.Worker.class).work("1")).isEqualTo("locked"));
   }
 
   /** An application's configuration may be conditional on this bean. */
@@ -123,12 +120,11 @@ class SwitchTest extends LockFixture {
   @ValueSource(strings = {"ture", "\"true\"", "", "true # comment"})
   void noBoolean_failsTheStart(String value) {
     with(bare(), "enabled", value)
-        .run(
-            context ->
-                assertRejected(
-                    context,
-                    "enabled is [" + value + "], which is not a boolean",
-                    "Write true or false"));
+        .run(context ->
+            assertRejected(
+                context,
+                "enabled is [" + value + "], which is not a boolean",
+                "Write true or false"));
   }
 
   @ParameterizedTest
@@ -167,21 +163,19 @@ class SwitchTest extends LockFixture {
   @Test
   void spellingOfTrue_forEmbedded_withoutARedis_startsTheServer(CapturedOutput output) {
     with(bare(), "embedded", "on")
-        .run(
-            context ->
-                assertThat(context.getBean(Bare.Worker.class).work("1")).isEqualTo("locked"));
+        .run(context ->
+            assertThat(context.getBean(Bare.Worker.class).work("1")).isEqualTo("locked"));
     assertThat(output).contains("LOCKS ARE EMBEDDED");
   }
 
   @Test
   void spellingOfTrue_forEmbedded_leavesLocksOnARedis_withAWarning(CapturedOutput output) {
     with(application(), "embedded", "on")
-        .run(
-            context -> {
-              try (Lease lease = context.getBean(LockClient.class).lock("switch").acquire()) {
-                assertThat(isFree(lease.lockName())).isFalse();
-              }
-            });
+        .run(context -> {
+          try (Lease lease = context.getBean(LockClient.class).lock("switch").acquire()) {
+            assertThat(isFree(lease.lockName())).isFalse();
+          }
+        });
     assertThat(output)
         .contains("does not use holdfast.lock.embedded, because locks use a separate");
   }
@@ -193,10 +187,8 @@ class SwitchTest extends LockFixture {
         .withPropertyValues(longTimeouts())
         .withPropertyValues("holdfast.lock.redis.uri=" + redis().uri())
         .withBean(Bare.Worker.class)
-        .run(
-            context ->
-                assertRejected(
-                    context, "Worker] would run without their locks", "do not exclude it"));
+        .run(context ->
+            assertRejected(context, "Worker] would run without their locks", "do not exclude it"));
   }
 
   static class OwnAnnotations extends LockAnnotationAutoConfiguration {}

@@ -28,7 +28,6 @@ import org.springframework.scheduling.annotation.EnableAsync;
 @Tag("ci")
 class WholeApplicationTest extends LockFixture {
 
-
   private static ConfigurableApplicationContext application;
 
   @Configuration(proxyBeanMethods = false)

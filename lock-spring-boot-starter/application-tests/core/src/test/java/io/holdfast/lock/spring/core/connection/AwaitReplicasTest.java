@@ -18,12 +18,11 @@ class AwaitReplicasTest extends LockFixture {
   private static final String REPLICAS = "holdfast.lock.redis.await-replicas.replicas=";
 
   private static void assertGrants(ApplicationContextRunner application, Guarantee expected) {
-    application.run(
-        context -> {
-          try (Lease lease = context.getBean(LockClient.class).lock("order").acquire()) {
-            assertThat(lease.guarantee()).isEqualTo(expected);
-          }
-        });
+    application.run(context -> {
+      try (Lease lease = context.getBean(LockClient.class).lock("order").acquire()) {
+        assertThat(lease.guarantee()).isEqualTo(expected);
+      }
+    });
   }
 
   @Test
@@ -64,8 +63,7 @@ class AwaitReplicasTest extends LockFixture {
   void timeoutAboveThatOfARequest_isRejected() {
     application()
         .withPropertyValues(REPLICAS + 1, "holdfast.lock.redis.await-replicas.timeout=40s")
-        .run(
-            context ->
-                assertRejected(context, "less than the requestTimeout", "holdfast.lock.redis"));
+        .run(context ->
+            assertRejected(context, "less than the requestTimeout", "holdfast.lock.redis"));
   }
 }

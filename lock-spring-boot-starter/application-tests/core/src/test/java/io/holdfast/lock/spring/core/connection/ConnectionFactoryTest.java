@@ -68,12 +68,11 @@ class ConnectionFactoryTest extends LockFixture {
     bare()
         .withUserConfiguration(AsInterface.class)
         .withBean(wrapping)
-        .run(
-            context -> {
-              assertThat(context.getBean(RedisConnectionFactory.class))
-                  .isNotInstanceOf(LettuceConnectionFactory.class);
-              assertLocksOnTheServer(context.getBean(LockClient.class));
-            });
+        .run(context -> {
+          assertThat(context.getBean(RedisConnectionFactory.class))
+              .isNotInstanceOf(LettuceConnectionFactory.class);
+          assertLocksOnTheServer(context.getBean(LockClient.class));
+        });
   }
 
   @ParameterizedTest
@@ -82,11 +81,10 @@ class ConnectionFactoryTest extends LockFixture {
   void scopedFactory_causesOneWarningAboutItsPassword(Class<?> declaration, CapturedOutput output) {
     bare()
         .withUserConfiguration(declaration)
-        .run(
-            context ->
-                assertThat(output)
-                    .containsOnlyOnce(REFRESH_WARNING + " factory:")
-                    .contains("lockRedisCredentials"));
+        .run(context ->
+            assertThat(output)
+                .containsOnlyOnce(REFRESH_WARNING + " factory:")
+                .contains("lockRedisCredentials"));
   }
 
   @Test
@@ -102,42 +100,39 @@ class ConnectionFactoryTest extends LockFixture {
     CompletableFuture<Void> callbacksEnd = new CompletableFuture<>();
     withRedisOfBoot(bare(), redis().port())
         .withPropertyValues("holdfast.lock.wait-time=10s", "holdfast.lock.redis.request-timeout=5s")
-        .run(
-            context -> {
-              LockClient locks = context.getBean(LockClient.class);
-              context.getBean(RedisConnectionFactory.class).getConnection().ping();
-              context
-                  .getBean(ClientResources.class)
-                  .eventLoopGroupProvider()
-                  .allocate(Transports.eventLoopGroupClass())
-                  .forEach(thread -> thread.execute(callbacksEnd::join));
-              try {
-                assertLocksOnTheServer(locks);
-              } finally {
-                callbacksEnd.complete(null);
-              }
-            });
+        .run(context -> {
+          LockClient locks = context.getBean(LockClient.class);
+          context.getBean(RedisConnectionFactory.class).getConnection().ping();
+          context
+              .getBean(ClientResources.class)
+              .eventLoopGroupProvider()
+              .allocate(Transports.eventLoopGroupClass())
+              .forEach(thread -> thread.execute(callbacksEnd::join));
+          try {
+            assertLocksOnTheServer(locks);
+          } finally {
+            callbacksEnd.complete(null);
+          }
+        });
   }
 
   @Test
   void severalFactories_areRejectedWithTheirNames() {
     bare()
         .withUserConfiguration(AsInterface.class, AnotherAsInterface.class)
-        .run(
-            context ->
-                assertRejected(
-                    context,
-                    "several Redis connection factories (factory, another)",
-                    "Mark one as @Primary"));
+        .run(context ->
+            assertRejected(
+                context,
+                "several Redis connection factories (factory, another)",
+                "Mark one as @Primary"));
   }
 
   @Test
   void wrapperOfAHiddenFactory_isRejectedWithItsClass() {
     bare()
         .withBean(Wrapper.class)
-        .run(
-            context ->
-                assertRejected(context, "is a " + Wrapper.class.getName(), "as a bean of its own"));
+        .run(context ->
+            assertRejected(context, "is a " + Wrapper.class.getName(), "as a bean of its own"));
   }
 
   private static void assertLocksOnTheServer(LockClient client) throws InterruptedException {

@@ -46,12 +46,11 @@ class HostNameTest extends LockFixture {
     host.pointAt(FreePort.next(), redis().port());
 
     named()
-        .run(
-            context -> {
-              context.getBean(LockClient.class).lock("second").acquire();
+        .run(context -> {
+          context.getBean(LockClient.class).lock("second").acquire();
 
-              assertThat(isFree("second")).isFalse();
-            });
+          assertThat(isFree("second")).isFalse();
+        });
   }
 
   @Test
@@ -59,30 +58,28 @@ class HostNameTest extends LockFixture {
     try (FaultyRedis link = FaultyRedis.inFrontOf(redis())) {
       host.pointAt(link.port());
       named()
-          .run(
-              context -> {
-                LockClient client = context.getBean(LockClient.class);
+          .run(context -> {
+            LockClient client = context.getBean(LockClient.class);
 
-                host.pointAt();
-                link.inject(new LinkFault.Reset());
+            host.pointAt();
+            link.inject(new LinkFault.Reset());
 
-                assertThat(client.lock("reconnected").tryAcquire(LIMIT)).isPresent();
-              });
+            assertThat(client.lock("reconnected").tryAcquire(LIMIT)).isPresent();
+          });
     }
   }
 
   @Test
   void oneWrongAnswer_keepsTheLease() {
     named()
-        .run(
-            context -> {
-              Lease lease = context.getBean(LockClient.class).lock("kept").acquire();
+        .run(context -> {
+          Lease lease = context.getBean(LockClient.class).lock("kept").acquire();
 
-              host.answerOnce(other.port());
-              await().atMost(LIMIT).until(host.nextCheck());
+          host.answerOnce(other.port());
+          await().atMost(LIMIT).until(host.nextCheck());
 
-              assertThat(lease.release()).isEqualTo(ReleaseResult.RELEASED);
-            });
+          assertThat(lease.release()).isEqualTo(ReleaseResult.RELEASED);
+        });
   }
 
   @Test

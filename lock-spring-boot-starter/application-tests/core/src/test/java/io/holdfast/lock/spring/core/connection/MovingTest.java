@@ -107,13 +107,12 @@ class MovingTest extends LockFixture {
         .withPropertyValues(
             "holdfast.lock.redlock.nodes=" + nodes(),
             "holdfast.lock.redlock.delayed-restart=no-node")
-        .run(
-            context -> {
-              try (Lease lease = context.getBean(LockClient.class).lock("order").acquire()) {
-                assertThat(isFree(lease.lockName())).isFalse();
-                assertThat(lease.guarantee().servers()).isGreaterThan(1);
-              }
-            });
+        .run(context -> {
+          try (Lease lease = context.getBean(LockClient.class).lock("order").acquire()) {
+            assertThat(isFree(lease.lockName())).isFalse();
+            assertThat(lease.guarantee().servers()).isGreaterThan(1);
+          }
+        });
   }
 
   @Test
@@ -123,51 +122,47 @@ class MovingTest extends LockFixture {
             PREVIOUS + "redlock.delayed-restart=no-node",
             "holdfast.lock.redis.uri=" + redis().uri(),
             "holdfast.lock.retain=1m")
-        .run(
-            context -> {
-              try (Lease lease = context.getBean(LockClient.class).lock("order").acquire()) {
-                assertThat(isFree(lease.lockName())).isFalse();
-                assertThat(lease.guarantee().servers()).isGreaterThan(1);
-              }
-            });
+        .run(context -> {
+          try (Lease lease = context.getBean(LockClient.class).lock("order").acquire()) {
+            assertThat(isFree(lease.lockName())).isFalse();
+            assertThat(lease.guarantee().servers()).isGreaterThan(1);
+          }
+        });
   }
 
   @Test
   void admin_listsAndReleasesBothHalves() {
     toNewServer(OLD_PREFIX, oldUri())
-        .run(
-            context -> {
-              LockClient locks = context.getBean(LockClient.class);
-              try (Lease old = holdElsewhere("list:old");
-                  Lease own = locks.lock("list:own").acquire()) {
-                assertThat(locks.admin().list("list:", 10).locks())
-                    .map(LockList.Entry::lockName)
-                    .containsExactly(old.lockName(), own.lockName());
+        .run(context -> {
+          LockClient locks = context.getBean(LockClient.class);
+          try (Lease old = holdElsewhere("list:old");
+              Lease own = locks.lock("list:own").acquire()) {
+            assertThat(locks.admin().list("list:", 10).locks())
+                .map(LockList.Entry::lockName)
+                .containsExactly(old.lockName(), own.lockName());
 
-                locks.admin().forceRelease(own.lockName());
+            locks.admin().forceRelease(own.lockName());
 
-                assertThat(locks.admin().inspect(own.lockName()).owner()).isNull();
-              }
-            });
+            assertThat(locks.admin().inspect(own.lockName()).owner()).isNull();
+          }
+        });
   }
 
   @Test
   void shutdown_releasesThePreviousHalf() {
     toNewServer(OLD_PREFIX, oldUri())
-        .run(
-            context -> {
-              CompletableFuture<Lease> elected = new CompletableFuture<>();
-              context
-                  .getBean(LockClient.class)
-                  .election("feed")
-                  .lead(
-                      term -> {
-                        elected.complete(term);
-                        new CountDownLatch(1).await();
-                      });
-              await().until(elected::isDone);
-              assertThat(rival().election("feed").leader()).isPresent();
-            });
+        .run(context -> {
+          CompletableFuture<Lease> elected = new CompletableFuture<>();
+          context
+              .getBean(LockClient.class)
+              .election("feed")
+              .lead(term -> {
+                elected.complete(term);
+                new CountDownLatch(1).await();
+              });
+          await().until(elected::isDone);
+          assertThat(rival().election("feed").leader()).isPresent();
+        });
 
     assertThat(rival().election("feed").leader()).isEmpty();
   }
@@ -192,12 +187,11 @@ class MovingTest extends LockFixture {
   @Test
   void embeddedServer_ignoresThePreviousSide() {
     from(OLD_PREFIX, oldUri(), "holdfast.lock.embedded=true")
-        .run(
-            context -> {
-              try (Lease lease = context.getBean(LockClient.class).lock("order").acquire()) {
-                assertThat(isFree(lease.lockName())).isTrue();
-              }
-            });
+        .run(context -> {
+          try (Lease lease = context.getBean(LockClient.class).lock("order").acquire()) {
+            assertThat(isFree(lease.lockName())).isTrue();
+          }
+        });
   }
 
   @ParameterizedTest
@@ -315,10 +309,8 @@ class MovingTest extends LockFixture {
   @Test
   void previousMastersAsAMap_areRefused() {
     toNewServer(PREVIOUS + "redlock.nodes.a=redis://old")
-        .run(
-            context ->
-                assertRejected(
-                    context, PREVIOUS + "redlock.nodes is written as a map", "with commas"));
+        .run(context ->
+            assertRejected(context, PREVIOUS + "redlock.nodes is written as a map", "with commas"));
   }
 
   private static void assertRefusedFor(AssertableApplicationContext context, String name) {
@@ -382,9 +374,8 @@ class MovingTest extends LockFixture {
   void leaseTimeThatThePreviousQuorumRefuses_namesThePreviousLimits() {
     toNewServer(OLD_PREFIX, PREVIOUS + "redlock.nodes=" + nodes())
         .withPropertyValues(PREVIOUS + "redlock.longest-lease-time=1s")
-        .run(
-            context ->
-                assertOnlyPreviousPropertiesAreNamed(context, "previous.redlock that limits"));
+        .run(context ->
+            assertOnlyPreviousPropertiesAreNamed(context, "previous.redlock that limits"));
   }
 
   @Test
@@ -416,11 +407,10 @@ class MovingTest extends LockFixture {
   @Test
   void wrongPreviousPassword_namesThatSideWithoutThePassword(CapturedOutput output) {
     toNewServer(OLD_PREFIX, oldUri().replace("://", "://nobody:secret@"))
-        .run(
-            context ->
-                assertThat(context)
-                    .getFailure()
-                    .hasStackTraceContaining("The previous side of the move"));
+        .run(context ->
+            assertThat(context)
+                .getFailure()
+                .hasStackTraceContaining("The previous side of the move"));
 
     assertThat(output).doesNotContain("secret");
   }
@@ -430,13 +420,12 @@ class MovingTest extends LockFixture {
     InMemoryRedis stopped = InMemoryRedis.start();
     stopped.close();
     CompletableFuture<InMemoryRedis> started =
-        CompletableFuture.supplyAsync(
-            () -> {
-              await()
-                  .atMost(Duration.ofMinutes(1))
-                  .until(() -> output.toString().contains("no connection to " + stopped.uri()));
-              return InMemoryRedis.builder().port(stopped.port()).start();
-            });
+        CompletableFuture.supplyAsync(() -> {
+          await()
+              .atMost(Duration.ofMinutes(1))
+              .until(() -> output.toString().contains("no connection to " + stopped.uri()));
+          return InMemoryRedis.builder().port(stopped.port()).start();
+        });
 
     toNewServer(OLD_PREFIX, PREVIOUS + "redis.uri=" + stopped.uri())
         .run(context -> assertThat(context).hasNotFailed());
@@ -493,10 +482,9 @@ class MovingTest extends LockFixture {
   @Test
   void wrongPreviousPrefix_isNamed(CapturedOutput output) {
     toNewServer(PREVIOUS + "key-prefix=shpo", oldUri())
-        .run(
-            context ->
-                await()
-                    .untilAsserted(
-                        () -> assertThat(output).contains("No other client uses", "'shpo'")));
+        .run(context ->
+            await()
+                .untilAsserted(
+                    () -> assertThat(output).contains("No other client uses", "'shpo'")));
   }
 }

@@ -63,17 +63,16 @@ class QuorumSettingsTest extends LockFixture {
   void maxWaiters_limitsTheClientOfAQuorum() {
     withNodes("=%s,%s,%s")
         .withPropertyValues("holdfast.lock.max-waiters=1")
-        .run(
-            context -> {
-              DistributedLock lock = context.getBean(RedLockClient.class).lock("item");
-              Lease held = lock.acquireAsync().toCompletableFuture().get();
-              CompletableFuture<Lease> first = lock.acquireAsync().toCompletableFuture();
+        .run(context -> {
+          DistributedLock lock = context.getBean(RedLockClient.class).lock("item");
+          Lease held = lock.acquireAsync().toCompletableFuture().get();
+          CompletableFuture<Lease> first = lock.acquireAsync().toCompletableFuture();
 
-              assertThatThrownBy(lock::acquire).hasMessageContaining("its limit is 1");
+          assertThatThrownBy(lock::acquire).hasMessageContaining("its limit is 1");
 
-              held.release();
-              first.get().release();
-            });
+          held.release();
+          first.get().release();
+        });
   }
 
   @Test

@@ -79,12 +79,10 @@ class SentinelTest extends LockFixture {
                   .formatted(guarded.port()),
               "holdfast.lock.redis.sentinel.username=" + user,
               "holdfast.lock.redis.sentinel.password=" + password)
-          .run(
-              context -> {
-                assertHoldsOnMaster(context.getBean(LockClient.class), "sentinel:login");
-                assertThat(context.getBean(LockProperties.class).toString())
-                    .doesNotContain(password);
-              });
+          .run(context -> {
+            assertHoldsOnMaster(context.getBean(LockClient.class), "sentinel:login");
+            assertThat(context.getBean(LockProperties.class).toString()).doesNotContain(password);
+          });
     }
   }
 

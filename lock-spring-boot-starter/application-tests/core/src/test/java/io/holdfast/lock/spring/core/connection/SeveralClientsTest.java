@@ -97,42 +97,38 @@ class SeveralClientsTest extends LockFixture {
   @Test
   void methodWithoutAClient_isRejectedIfThereAreSeveral() {
     with(Two.class, WithoutClient.class)
-        .run(
-            context ->
-                assertThat(context)
-                    .getFailure()
-                    .isInstanceOf(LockDeclarationException.class)
-                    .hasMessageContaining("there are several LockClient beans (orders, reports)")
-                    .hasMessageContaining("@DistributedLock(client = \"orders\")"));
+        .run(context ->
+            assertThat(context)
+                .getFailure()
+                .isInstanceOf(LockDeclarationException.class)
+                .hasMessageContaining("there are several LockClient beans (orders, reports)")
+                .hasMessageContaining("@DistributedLock(client = \"orders\")"));
   }
 
   @Test
   void methodWithoutAClient_usesThePrimaryClient() {
     with(TwoWithOnePrimary.class, WithoutClient.class)
-        .run(
-            context ->
-                assertThat(context.getBean(WithoutClient.class).isLockedOnTheFirst()).isTrue());
+        .run(context ->
+            assertThat(context.getBean(WithoutClient.class).isLockedOnTheFirst()).isTrue());
   }
 
   @Test
   void methodWithAClient_usesThatClient() {
     with(Two.class, WithClient.class)
-        .run(
-            context -> {
-              WithClient decided = context.getBean(WithClient.class);
-              assertThat(decided.isLockedOnTheFirst()).isTrue();
-              assertThat(decided.isLockedOnTheSecond()).isTrue();
-            });
+        .run(context -> {
+          WithClient decided = context.getBean(WithClient.class);
+          assertThat(decided.isLockedOnTheFirst()).isTrue();
+          assertThat(decided.isLockedOnTheSecond()).isTrue();
+        });
   }
 
   @Test
   void unknownClient_isRejected() {
     with(Two.class, WithUnknownClient.class)
-        .run(
-            context ->
-                assertThat(context)
-                    .getFailure()
-                    .hasMessageContaining("there is no LockClient bean named 'ordres'")
-                    .hasMessageContaining("[orders, reports]"));
+        .run(context ->
+            assertThat(context)
+                .getFailure()
+                .hasMessageContaining("there is no LockClient bean named 'ordres'")
+                .hasMessageContaining("[orders, reports]"));
   }
 }

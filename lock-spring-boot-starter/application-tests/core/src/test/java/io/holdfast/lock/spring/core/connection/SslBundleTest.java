@@ -68,13 +68,12 @@ class SslBundleTest extends LockFixture {
   void redisUri_usesItsBundle() {
     withBundle(store)
         .withPropertyValues("holdfast.lock.redis.uri=" + front.uri(), BUNDLE)
-        .run(
-            context -> {
-              try (Lease lease = context.getBean(LockClient.class).lock("tls").acquire()) {
-                assertThat(lease.isHeld()).isTrue();
-                assertThat(isFree("tls")).isFalse();
-              }
-            });
+        .run(context -> {
+          try (Lease lease = context.getBean(LockClient.class).lock("tls").acquire()) {
+            assertThat(lease.isHeld()).isTrue();
+            assertThat(isFree("tls")).isFalse();
+          }
+        });
   }
 
   @Test
@@ -88,12 +87,11 @@ class SslBundleTest extends LockFixture {
             "holdfast.lock.previous.redis.request-timeout=30s",
             "holdfast.lock.previous.redis.connect-timeout=2m",
             "holdfast.lock.previous.redis.ssl.bundle=locks")
-        .run(
-            context -> {
-              try (Lease lease = context.getBean(LockClient.class).lock("moving").acquire()) {
-                assertThat(isFree(lease.lockName())).isFalse();
-              }
-            });
+        .run(context -> {
+          try (Lease lease = context.getBean(LockClient.class).lock("moving").acquire()) {
+            assertThat(isFree(lease.lockName())).isFalse();
+          }
+        });
   }
 
   @Test
@@ -101,12 +99,11 @@ class SslBundleTest extends LockFixture {
     withRedisOfBoot(withBundle(store), URI.create(front.uri()).getPort())
         .withPropertyValues(
             "spring.data.redis.client-type=jedis", "spring.data.redis.ssl.bundle=locks")
-        .run(
-            context -> {
-              try (Lease lease = context.getBean(LockClient.class).lock("jedis").acquire()) {
-                assertThat(isFree(lease.lockName())).isFalse();
-              }
-            });
+        .run(context -> {
+          try (Lease lease = context.getBean(LockClient.class).lock("jedis").acquire()) {
+            assertThat(isFree(lease.lockName())).isFalse();
+          }
+        });
   }
 
   @Test
@@ -114,11 +111,10 @@ class SslBundleTest extends LockFixture {
   void untrustedCertificate_isRejected() {
     withBundle(otherStore)
         .withPropertyValues("holdfast.lock.redis.uri=" + front.uri(), BUNDLE)
-        .run(
-            context ->
-                assertThat(context)
-                    .getFailure()
-                    .hasStackTraceContaining("not signed by an authority that this client trusts"));
+        .run(context ->
+            assertThat(context)
+                .getFailure()
+                .hasStackTraceContaining("not signed by an authority that this client trusts"));
   }
 
   @Test
@@ -172,11 +168,10 @@ class SslBundleTest extends LockFixture {
                   .formatted(firstFront.uri(), secondFront.uri(), thirdFront.uri()),
               "holdfast.lock.redlock.ssl.bundle=locks",
               "holdfast.lock.redlock.delayed-restart=no-node")
-          .run(
-              context -> {
-                assertThat(context.getBean(RedLockClient.class).status().isServing()).isTrue();
-                assertLocksAfterRotation(context, firstFront, secondFront, thirdFront);
-              });
+          .run(context -> {
+            assertThat(context.getBean(RedLockClient.class).status().isServing()).isTrue();
+            assertLocksAfterRotation(context, firstFront, secondFront, thirdFront);
+          });
     }
   }
 

@@ -162,37 +162,35 @@ abstract class HolderContract {
     Hooks hooks = new Hooks();
     application()
         .withBean(Hooks.class, () -> hooks)
-        .run(
-            context -> {
-              Future<Throwable> holder = startAndAwaitLock(way(context));
-              CompletableFuture<Boolean> hadFinished = hooks.onStop(work.finished::isDone);
-              Future<?> closed = LockFixture.runUntilItWaits(context::close, threads);
-              assertThat(isFree()).isFalse();
+        .run(context -> {
+          Future<Throwable> holder = startAndAwaitLock(way(context));
+          CompletableFuture<Boolean> hadFinished = hooks.onStop(work.finished::isDone);
+          Future<?> closed = LockFixture.runUntilItWaits(context::close, threads);
+          assertThat(isFree()).isFalse();
 
-              work.finish();
+          work.finish();
 
-              closed.get();
-              assertThat(holder.get()).isNull();
-              assertThat(hadFinished).isCompletedWithValue(true);
-              assertThat(isFree()).isTrue();
-            });
+          closed.get();
+          assertThat(holder.get()).isNull();
+          assertThat(hadFinished).isCompletedWithValue(true);
+          assertThat(isFree()).isTrue();
+        });
   }
 
   @Test
   void close_whileTheHolderStillRuns_leavesTheLockToExpire() {
     application()
         .withPropertyValues("holdfast.lock.shutdown.wait-for-holders=10ms")
-        .run(
-            context -> {
-              Future<Throwable> holder = startAndAwaitLock(way(context));
+        .run(context -> {
+          Future<Throwable> holder = startAndAwaitLock(way(context));
 
-              context.close();
+          context.close();
 
-              assertThat(holder).isNotDone();
-              assertThat(isFree()).isFalse();
-              redis.advance(LONG_TIME.plusMinutes(1));
-              assertThat(isFree()).isTrue();
-            });
+          assertThat(holder).isNotDone();
+          assertThat(isFree()).isFalse();
+          redis.advance(LONG_TIME.plusMinutes(1));
+          assertThat(isFree()).isTrue();
+        });
   }
 
   /** As a scheduler with {@code await-termination} does, after the connection factory stopped. */
@@ -202,40 +200,37 @@ abstract class HolderContract {
     Hooks hooks = new Hooks();
     onRedisOfTheApplication(hooks)
         .withPropertyValues("holdfast.lock.shutdown.wait-for-holders=10ms")
-        .run(
-            context -> {
-              Future<Throwable> holder = startAndAwaitLock(way(context));
-              CompletableFuture<Boolean> wasFree =
-                  hooks.onDestroy(
-                      () -> {
-                        boolean isFree = isFree();
-                        work.finish();
-                        assertThat(holder.get()).isNull();
-                        return isFree;
-                      });
+        .run(context -> {
+          Future<Throwable> holder = startAndAwaitLock(way(context));
+          CompletableFuture<Boolean> wasFree =
+              hooks.onDestroy(() -> {
+                boolean isFree = isFree();
+                work.finish();
+                assertThat(holder.get()).isNull();
+                return isFree;
+              });
 
-              context.close();
+          context.close();
 
-              assertThat(wasFree).isCompletedWithValue(false);
-              assertThat(isFree()).isTrue();
-            });
+          assertThat(wasFree).isCompletedWithValue(false);
+          assertThat(isFree()).isTrue();
+        });
   }
 
   @Test
   void close_letsBeansLockWhileTheyStopAndAreDestroyed() {
     Hooks hooks = new Hooks();
     onRedisOfTheApplication(hooks)
-        .run(
-            context -> {
-              Way way = way(context);
-              CompletableFuture<Boolean> atStop = hooks.onStop(() -> locks(way));
-              CompletableFuture<Boolean> atDestroy = hooks.onDestroy(() -> locks(way));
+        .run(context -> {
+          Way way = way(context);
+          CompletableFuture<Boolean> atStop = hooks.onStop(() -> locks(way));
+          CompletableFuture<Boolean> atDestroy = hooks.onDestroy(() -> locks(way));
 
-              context.close();
+          context.close();
 
-              assertThat(atStop).isCompletedWithValue(true);
-              assertThat(atDestroy).isCompletedWithValue(true);
-            });
+          assertThat(atStop).isCompletedWithValue(true);
+          assertThat(atDestroy).isCompletedWithValue(true);
+        });
   }
 
   /** A scheduler or a web server waits for its threads before any lock client closes. */
@@ -244,46 +239,43 @@ abstract class HolderContract {
     Hooks hooks = new Hooks();
     application()
         .withBean(Hooks.class, () -> hooks)
-        .run(
-            context -> {
-              try (Lease elsewhere = rival.lock(NAME).acquire()) {
-                Future<Throwable> waiter = start(way(context), NAME);
-                eventually()
-                    .until(
-                        () -> waiter.isDone() || !rival.admin().inspect(NAME).waiters().isEmpty());
-                CompletableFuture<Throwable> failure = hooks.onStop(waiter::get);
+        .run(context -> {
+          try (Lease elsewhere = rival.lock(NAME).acquire()) {
+            Future<Throwable> waiter = start(way(context), NAME);
+            eventually()
+                .until(() -> waiter.isDone() || !rival.admin().inspect(NAME).waiters().isEmpty());
+            CompletableFuture<Throwable> failure = hooks.onStop(waiter::get);
 
-                context.close();
+            context.close();
 
-                if (waits()) {
-                  assertThat(failure.join()).hasStackTraceContaining("shutting down");
-                }
-                assertThat(work.begun).isNotDone();
-                assertThat(elsewhere.isHeld()).isTrue();
-              }
-              assertThat(isFree()).isTrue();
-            });
+            if (waits()) {
+              assertThat(failure.join()).hasStackTraceContaining("shutting down");
+            }
+            assertThat(work.begun).isNotDone();
+            assertThat(elsewhere.isHeld()).isTrue();
+          }
+          assertThat(isFree()).isTrue();
+        });
   }
 
   @Test
   void restart_keepsTheLockOfARunningHolder_andLocksAgain() {
     application()
         .withPropertyValues("holdfast.lock.shutdown.wait-for-holders=10ms")
-        .run(
-            context -> {
-              ConfigurableApplicationContext application = context.getSourceApplicationContext();
-              Way way = way(context);
-              Future<Throwable> holder = startAndAwaitLock(way);
+        .run(context -> {
+          ConfigurableApplicationContext application = context.getSourceApplicationContext();
+          Way way = way(context);
+          Future<Throwable> holder = startAndAwaitLock(way);
 
-              application.stop();
-              application.start();
+          application.stop();
+          application.start();
 
-              assertThat(isFree()).isFalse();
-              work.finish();
-              holder.get();
-              rival.admin().forceRelease(NAME);
-              assertThat(locks(way)).isTrue();
-            });
+          assertThat(isFree()).isFalse();
+          work.finish();
+          holder.get();
+          rival.admin().forceRelease(NAME);
+          assertThat(locks(way)).isTrue();
+        });
   }
 
   // ---- faults
@@ -291,47 +283,44 @@ abstract class HolderContract {
   @Test
   void lostLease_endsHere_andItsHolderDoesNotFreeTheNextOne() {
     application()
-        .run(
-            context -> {
-              Way way = way(context);
-              Future<Throwable> holder = startAndAwaitLock(way);
+        .run(context -> {
+          Way way = way(context);
+          Future<Throwable> holder = startAndAwaitLock(way);
 
-              rival.admin().forceRelease(NAME);
+          rival.admin().forceRelease(NAME);
 
-              try (Lease next = rival.lock(NAME).acquire()) {
-                eventually().until(() -> admin(context).localLeases().isEmpty());
-                work.finish();
-                holder.get();
-                assertThat(rival.admin().inspect(NAME).remaining().toMillis() > 0).isTrue();
-                assertThat(next.isHeld()).isTrue();
-              }
-              assertThat(locks(way)).isTrue();
-            });
+          try (Lease next = rival.lock(NAME).acquire()) {
+            eventually().until(() -> admin(context).localLeases().isEmpty());
+            work.finish();
+            holder.get();
+            assertThat(rival.admin().inspect(NAME).remaining().toMillis() > 0).isTrue();
+            assertThat(next.isHeld()).isTrue();
+          }
+          assertThat(locks(way)).isTrue();
+        });
   }
 
   @Test
   void redisThatStallsBeyondTheRequestTimeout_onlyDelaysTheWork() {
     application()
         .withPropertyValues("holdfast.lock.redis.request-timeout=1s")
-        .run(
-            context -> {
-              LockAdmin admin = admin(context);
-              redis.stop();
-              Future<Throwable> holder = start(way(context), NAME);
-              eventually()
-                  .until(
-                      () ->
-                          holder.isDone()
-                              || admin.localWaiters().stream()
-                                  .anyMatch(waiters -> waiters.longestWait().toMillis() > 1_200));
+        .run(context -> {
+          LockAdmin admin = admin(context);
+          redis.stop();
+          Future<Throwable> holder = start(way(context), NAME);
+          eventually()
+              .until(() ->
+                  holder.isDone()
+                      || admin.localWaiters().stream()
+                          .anyMatch(waiters -> waiters.longestWait().toMillis() > 1_200));
 
-              redis.resume();
+          redis.resume();
 
-              eventually().until(() -> work.begun.isDone() || holder.isDone());
-              assertThat(work.begun).isDone();
-              work.finish();
-              assertThat(holder.get()).isNull();
-            });
+          eventually().until(() -> work.begun.isDone() || holder.isDone());
+          assertThat(work.begun).isDone();
+          work.finish();
+          assertThat(holder.get()).isNull();
+        });
   }
 
   // ---- deployments, times and names
@@ -354,16 +343,15 @@ abstract class HolderContract {
                 "holdfast.lock.redlock.nodes=" + String.join(",", nodes),
                 "holdfast.lock.redlock.delayed-restart=no-node",
                 "holdfast.lock.shutdown.wait-for-holders=10ms")
-            .run(
-                context -> {
-                  Future<Throwable> holder = startAndAwaitLock(way(context));
-                  assertThat(isFree(other)).isFalse();
+            .run(context -> {
+              Future<Throwable> holder = startAndAwaitLock(way(context));
+              assertThat(isFree(other)).isFalse();
 
-                  context.close();
+              context.close();
 
-                  assertThat(holder).isNotDone();
-                  assertThat(isFree(other)).isFalse();
-                });
+              assertThat(holder).isNotDone();
+              assertThat(isFree(other)).isFalse();
+            });
       }
     }
   }
@@ -371,41 +359,39 @@ abstract class HolderContract {
   @Test
   void longTime_isStoredInRedis_unlessTheLeaseIsRenewed() {
     application()
-        .run(
-            context -> {
-              Future<Throwable> holder = startAndAwaitLock(way(context));
-              Duration expected = isTimed() ? LONG_TIME : LockFixture.LEASE_TIME;
+        .run(context -> {
+          Future<Throwable> holder = startAndAwaitLock(way(context));
+          Duration expected = isTimed() ? LONG_TIME : LockFixture.LEASE_TIME;
 
-              assertThat(rival.admin().inspect(NAME).remaining())
-                  .isBetween(expected.minusSeconds(29), expected);
+          assertThat(rival.admin().inspect(NAME).remaining())
+              .isBetween(expected.minusSeconds(29), expected);
 
-              work.finish();
-              assertThat(holder.get()).isNull();
-              assertThat(isFree()).isTrue();
-            });
+          work.finish();
+          assertThat(holder.get()).isNull();
+          assertThat(isFree()).isTrue();
+        });
   }
 
   @Test
   void oddName_isLocked_orRefusedWithTheCause() {
     application()
-        .run(
-            context -> {
-              work.finish();
-              for (String name : List.of("x".repeat(600), "a\tb", "}brace", " ")) {
-                List<Integer> leases = new ArrayList<>();
-                Runnable count = () -> leases.add(admin(context).localLeases().size());
+        .run(context -> {
+          work.finish();
+          for (String name : List.of("x".repeat(600), "a\tb", "}brace", " ")) {
+            List<Integer> leases = new ArrayList<>();
+            Runnable count = () -> leases.add(admin(context).localLeases().size());
 
-                Throwable failure = catchThrowable(() -> way(context).hold(name, count));
+            Throwable failure = catchThrowable(() -> way(context).hold(name, count));
 
-                if (acceptsAnyName() || failure == null) {
-                  assertThat(failure).isNull();
-                  assertThat(leases).containsExactly(1);
-                } else {
-                  assertThat(failure).isInstanceOf(IllegalArgumentException.class);
-                  assertThat(leases).isEmpty();
-                }
-              }
-            });
+            if (acceptsAnyName() || failure == null) {
+              assertThat(failure).isNull();
+              assertThat(leases).containsExactly(1);
+            } else {
+              assertThat(failure).isInstanceOf(IllegalArgumentException.class);
+              assertThat(leases).isEmpty();
+            }
+          }
+        });
   }
 
   // ---- the application

@@ -86,23 +86,21 @@ class JobHolderTest extends HolderContract {
     Hooks hooks = new Hooks();
     application()
         .withBean(Hooks.class, () -> hooks)
-        .run(
-            context -> {
-              Way way = way(context);
-              Service service = context.getBean(Service.class);
-              List<String> runs = new ArrayList<>();
-              CompletableFuture<List<String>> atStop =
-                  hooks.onStop(
-                      () -> {
-                        way.hold(NAME, () -> runs.add("scheduled"));
-                        call(service::run, () -> runs.add("direct"));
-                        return runs;
-                      });
+        .run(context -> {
+          Way way = way(context);
+          Service service = context.getBean(Service.class);
+          List<String> runs = new ArrayList<>();
+          CompletableFuture<List<String>> atStop =
+              hooks.onStop(() -> {
+                way.hold(NAME, () -> runs.add("scheduled"));
+                call(service::run, () -> runs.add("direct"));
+                return runs;
+              });
 
-              context.close();
+          context.close();
 
-              assertThat(atStop).isCompletedWithValue(List.of("direct"));
-            });
+          assertThat(atStop).isCompletedWithValue(List.of("direct"));
+        });
   }
 
   /** A job has one name, which is checked at the start. */
@@ -111,9 +109,8 @@ class JobHolderTest extends HolderContract {
   void oddName_isLocked_orRefusedWithTheCause() {
     application()
         .withPropertyValues("job.name=}brace")
-        .run(
-            context ->
-                assertThat(context).getFailure().hasMessageContaining("must not begin with '}'"));
+        .run(context ->
+            assertThat(context).getFailure().hasMessageContaining("must not begin with '}'"));
   }
 
   /** Not a test here: a job waits for its record, not for its lock. See DistributedJobTest. */

@@ -160,10 +160,9 @@ class DistributedJobTest extends VirtualJobs {
   void retryAroundTheLock_repeatsAFailedRun_andItsResultCounts() {
     ConfigurableApplicationContext instance =
         start(List.of(Cron.class, Retry.class), Duration.ZERO);
-    work.once(
-        () -> {
-          throw new IllegalStateException("mail server is away");
-        });
+    work.once(() -> {
+      throw new IllegalStateException("mail server is away");
+    });
 
     time.advance(HOUR);
 
@@ -411,11 +410,10 @@ class DistributedJobTest extends VirtualJobs {
   void failedRun_isReportedEverywhere_withoutItsMessage_andNotRepeated() {
     ConfigurableApplicationContext first = start(Cron.class);
     ConfigurableApplicationContext second = start(Cron.class);
-    work.once(
-        () -> {
-          servers.forEach(redis -> redis.advance(Duration.ofMinutes(3)));
-          throw new IllegalStateException("card 4711 is blocked");
-        });
+    work.once(() -> {
+      servers.forEach(redis -> redis.advance(Duration.ofMinutes(3)));
+      throw new IllegalStateException("card 4711 is blocked");
+    });
 
     time.advance(HOUR);
 
@@ -452,10 +450,9 @@ class DistributedJobTest extends VirtualJobs {
     MeterRegistry meters = start(Cron.class).getBean(MeterRegistry.class);
 
     await()
-        .untilAsserted(
-            () ->
-                assertThat(meters.get("holdfast.job.success.age").timeGauge().value(MINUTES))
-                    .isBetween(30.0, 32.0));
+        .untilAsserted(() ->
+            assertThat(meters.get("holdfast.job.success.age").timeGauge().value(MINUTES))
+                .isBetween(30.0, 32.0));
   }
 
   @ParameterizedTest

@@ -40,12 +40,11 @@ class JobOutageLogTest extends LockFixture {
           .withConfiguration(AutoConfigurations.of(TaskSchedulingAutoConfiguration.class))
           .withUserConfiguration(Frequent.class)
           .withPropertyValues("holdfast.lock.redis.uri=" + server.uri())
-          .run(
-              context -> {
-                assertThat(context).hasNotFailed();
-                server.close();
-                test.run();
-              });
+          .run(context -> {
+            assertThat(context).hasNotFailed();
+            server.close();
+            test.run();
+          });
     } finally {
       server.close();
     }

@@ -410,10 +410,9 @@ class JobRecognitionTest extends VirtualJobs {
   @Test
   void retryOnAnotherThread_belongsToTheScheduledCall() {
     ConfigurableApplicationContext instance = start(OfMono.class, RetriesLater.class);
-    work.once(
-        () -> {
-          throw new IllegalStateException("mail server is away");
-        });
+    work.once(() -> {
+      throw new IllegalStateException("mail server is away");
+    });
 
     time.advance(HOUR);
 
@@ -426,12 +425,11 @@ class JobRecognitionTest extends VirtualJobs {
     @Serial private static final long serialVersionUID = 1;
 
     ProceedsElsewhere() {
-      super(
-          call -> {
-            FutureTask<Object> result = new FutureTask<>(() -> proceed(call));
-            new Thread(result).start();
-            return result.get();
-          });
+      super(call -> {
+        FutureTask<Object> result = new FutureTask<>(() -> proceed(call));
+        new Thread(result).start();
+        return result.get();
+      });
     }
 
     private static Object proceed(MethodInvocation call) throws Exception {

@@ -158,10 +158,9 @@ class ScheduleWarningTest extends LockFixture {
   void randomCron_failsTheStart(Class<?> job) {
     scheduling()
         .withBean(job)
-        .run(
-            context ->
-                assertRejected(
-                    context, "every instance would run the job", "Replace the random value"));
+        .run(context ->
+            assertRejected(
+                context, "every instance would run the job", "Replace the random value"));
   }
 
   @ParameterizedTest
@@ -185,14 +184,13 @@ class ScheduleWarningTest extends LockFixture {
     for (int start = 0; start < 2; start++) {
       scheduling()
           .withBean(AtEachStart.class)
-          .run(
-              context -> {
-                context.publishEvent(
-                    new ApplicationReadyEvent(
-                        new SpringApplication(), new String[0], context, Duration.ZERO));
+          .run(context -> {
+            context.publishEvent(
+                new ApplicationReadyEvent(
+                    new SpringApplication(), new String[0], context, Duration.ZERO));
 
-                assertThat(context.getBean(AtEachStart.class).runs()).isOne();
-              });
+            assertThat(context.getBean(AtEachStart.class).runs()).isOne();
+          });
     }
   }
 }

@@ -203,15 +203,14 @@ class SharedSchedulerTest extends LockFixture {
   void repeatedEvaluationsThatHang_delayNoOtherTask() {
     pausedJobs()
         .withBean(Ticker.class)
-        .run(
-            context -> {
-              AtomicInteger ticks = context.getBean(Ticker.class).ticks;
-              await().until(() -> flags.waiting.size() == EVALUATION_THREADS);
+        .run(context -> {
+          AtomicInteger ticks = context.getBean(Ticker.class).ticks;
+          await().until(() -> flags.waiting.size() == EVALUATION_THREADS);
 
-              int before = ticks.get();
+          int before = ticks.get();
 
-              await().until(() -> ticks.get() > before + 1);
-            });
+          await().until(() -> ticks.get() > before + 1);
+        });
   }
 
   @Test
@@ -226,12 +225,11 @@ class SharedSchedulerTest extends LockFixture {
     try (URLClassLoader loader = new URLClassLoader(new URL[0], getClass().getClassLoader())) {
       pausedJobs()
           .withClassLoader(loader)
-          .run(
-              context -> {
-                await().until(() -> !flags.waiting.isEmpty());
+          .run(context -> {
+            await().until(() -> !flags.waiting.isEmpty());
 
-                assertThat(flags.waiting.get(0).getContextClassLoader()).isSameAs(loader);
-              });
+            assertThat(flags.waiting.get(0).getContextClassLoader()).isSameAs(loader);
+          });
     }
   }
 
@@ -239,16 +237,15 @@ class SharedSchedulerTest extends LockFixture {
   void repeatedEvaluation_goesOnAfterARestartOfTheContext() {
     flags.database.countDown();
     pausedJobs()
-        .run(
-            context -> {
-              await().until(() -> flags.asked.size() == PAUSED_JOBS);
-              context.stop();
-              context.start();
+        .run(context -> {
+          await().until(() -> flags.asked.size() == PAUSED_JOBS);
+          context.stop();
+          context.start();
 
-              flags.isLive = true;
+          flags.isLive = true;
 
-              await().until(() -> context.getBean(Paused.class).runs() == 1);
-            });
+          await().until(() -> context.getBean(Paused.class).runs() == 1);
+        });
   }
 
   @ParameterizedTest
@@ -267,23 +264,20 @@ class SharedSchedulerTest extends LockFixture {
               "holdfast.lock.previous.redis.uri=" + redis().uri(),
               "holdfast.lock.previous.redis.request-timeout=30s",
               "holdfast.lock.previous.redis.connect-timeout=2m")
-          .withInitializer(
-              context -> {
-                if (isLazy) {
-                  context.addBeanFactoryPostProcessor(
-                      new LazyInitializationBeanFactoryPostProcessor());
-                }
-              })
+          .withInitializer(context -> {
+            if (isLazy) {
+              context.addBeanFactoryPostProcessor(new LazyInitializationBeanFactoryPostProcessor());
+            }
+          })
           .withBean(LongTask.class)
           .withBean(Daily.class)
-          .run(
-              context -> {
-                try {
-                  await().until(() -> record(moved).contains("SUCCEEDED"));
-                } finally {
-                  context.getBean(LongTask.class).end.countDown();
-                }
-              });
+          .run(context -> {
+            try {
+              await().until(() -> record(moved).contains("SUCCEEDED"));
+            } finally {
+              context.getBean(LongTask.class).end.countDown();
+            }
+          });
     }
   }
 }

@@ -207,10 +207,9 @@ abstract class VirtualJobs {
 
   static void awaitResult(ConfigurableApplicationContext instance, Result result) {
     await()
-        .untilAsserted(
-            () ->
-                assertThat(report(instance).lastRun())
-                    .isNotNull()
-                    .returns(result, JobReport.Run::result));
+        .untilAsserted(() ->
+            assertThat(report(instance).lastRun())
+                .isNotNull()
+                .returns(result, JobReport.Run::result));
   }
 }

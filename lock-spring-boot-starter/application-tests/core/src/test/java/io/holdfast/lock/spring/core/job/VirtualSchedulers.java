@@ -150,11 +150,10 @@ final class VirtualSchedulers {
         .atMost(Duration.ofSeconds(90))
         .pollInSameThread()
         .pollInterval(Duration.ofMillis(10))
-        .until(
-            () -> {
-              advance(Duration.ofMillis(100));
-              return condition.call();
-            });
+        .until(() -> {
+          advance(Duration.ofMillis(100));
+          return condition.call();
+        });
   }
 
   private void moveTo(Instant time) {

@@ -90,61 +90,51 @@ class CallKeyTest extends LockFixture {
 
   @Test
   void differentArguments_haveOneLockEach_andDifferentOnes() {
-    inShop(
-        shop ->
-            assertThat(
-                    List.of(
-                        shop.none(),
-                        shop.all("ab", "c"),
-                        shop.all("a", "bc"),
-                        shop.all("bc", "a"),
-                        shop.all("a", null),
-                        shop.all("a", "null"),
-                        shop.all("a", ""),
-                        shop.all("a", List.of()),
-                        shop.all("a", List.of("b", "c")),
-                        shop.all("a", List.of("b, c")),
-                        shop.all("a", new byte[] {1}),
-                        shop.all("a", new byte[] {2}),
-                        shop.all("a", Map.of("b", "c")),
-                        shop.all("a", Map.of("c", "b"))))
-                .doesNotHaveDuplicates()
-                .allMatch(name -> name.matches("all:[0-9a-f]{64}")));
+    inShop(shop ->
+        assertThat(
+                List.of(
+                    shop.none(),
+                    shop.all("ab", "c"),
+                    shop.all("a", "bc"),
+                    shop.all("bc", "a"),
+                    shop.all("a", null),
+                    shop.all("a", "null"),
+                    shop.all("a", ""),
+                    shop.all("a", List.of()),
+                    shop.all("a", List.of("b", "c")),
+                    shop.all("a", List.of("b, c")),
+                    shop.all("a", new byte[] {1}),
+                    shop.all("a", new byte[] {2}),
+                    shop.all("a", Map.of("b", "c")),
+                    shop.all("a", Map.of("c", "b"))))
+            .doesNotHaveDuplicates()
+            .allMatch(name -> name.matches("all:[0-9a-f]{64}")));
   }
 
   @Test
   void differentRecords_withTheSameText_haveDifferentLocks() {
-    inShop(
-        shop ->
-            assertThat(
-                    Stream.of(
-                            List.of("a, b"),
-                            List.of("a", "b"),
-                            List.of(),
-                            List.of(""),
-                            null,
-                            "null")
-                        .map(content -> shop.all("a", new Form(content))))
-                .doesNotHaveDuplicates());
+    inShop(shop ->
+        assertThat(
+                Stream.of(List.of("a, b"), List.of("a", "b"), List.of(), List.of(""), null, "null")
+                    .map(content -> shop.all("a", new Form(content))))
+            .doesNotHaveDuplicates());
   }
 
   @Test
   void textThatQuotesAnIdentityHash_isAcceptedInADigest() {
     String log = "got java.lang.Object@1b6d3586 and [B@1b6d3586";
 
-    inShop(
-        shop ->
-            assertThat(List.of(shop.all(log, new Form(log)), shop.digest("berlin", log)))
-                .allMatch(name -> name.matches(".*:[0-9a-f]{64}")));
+    inShop(shop ->
+        assertThat(List.of(shop.all(log, new Form(log)), shop.digest("berlin", log)))
+            .allMatch(name -> name.matches(".*:[0-9a-f]{64}")));
   }
 
   @Test
   void digest_ofAConcatenatedObjectWithoutToString_isRejected() {
-    inShop(
-        shop ->
-            assertThatIllegalArgumentException()
-                .isThrownBy(() -> shop.concatenated(new Article()))
-                .withMessageContaining("no toString() of its own"));
+    inShop(shop ->
+        assertThatIllegalArgumentException()
+            .isThrownBy(() -> shop.concatenated(new Article()))
+            .withMessageContaining("no toString() of its own"));
   }
 
   @Test
@@ -156,20 +146,18 @@ class CallKeyTest extends LockFixture {
     descending.put("b", new int[] {2});
     descending.put("a", new int[] {1});
 
-    inShop(
-        shop ->
-            assertThat(shop.all(ascending, new LinkedHashSet<>(List.of("x", "y"))))
-                .isEqualTo(shop.all(descending, new LinkedHashSet<>(List.of("y", "x")))));
+    inShop(shop ->
+        assertThat(shop.all(ascending, new LinkedHashSet<>(List.of("x", "y"))))
+            .isEqualTo(shop.all(descending, new LinkedHashSet<>(List.of("y", "x")))));
   }
 
   /** Instances with different versions must agree on it. */
   @Test
   void digest_neverChanges() {
-    inShop(
-        shop ->
-            assertThat(shop.digest("berlin", Arrays.asList("tea", null)))
-                .isEqualTo(
-                    "text:berlin:a9da710f59d5c90348092087342baf9834180e580bd59919d07cdfdb99b6011d"));
+    inShop(shop ->
+        assertThat(shop.digest("berlin", Arrays.asList("tea", null)))
+            .isEqualTo(
+                "text:berlin:a9da710f59d5c90348092087342baf9834180e580bd59919d07cdfdb99b6011d"));
   }
 
   @Test
@@ -181,22 +169,20 @@ class CallKeyTest extends LockFixture {
 
   @Test
   void digest_ofAMissingValue_isRejected() {
-    inShop(
-        shop -> {
-          for (Object missing : Arrays.asList(null, " ", Optional.empty())) {
-            assertThatIllegalArgumentException()
-                .isThrownBy(() -> shop.digest("berlin", missing))
-                .withMessageContaining("would share one lock");
-          }
-        });
+    inShop(shop -> {
+      for (Object missing : Arrays.asList(null, " ", Optional.empty())) {
+        assertThatIllegalArgumentException()
+            .isThrownBy(() -> shop.digest("berlin", missing))
+            .withMessageContaining("would share one lock");
+      }
+    });
   }
 
   @Test
   void argumentWithoutToString_isRejectedWithItsClass() {
-    inShop(
-        shop ->
-            assertThatIllegalArgumentException()
-                .isThrownBy(() -> shop.all("a", new Form(List.of(new Article()))))
-                .withMessageContaining("$Article that has no toString() of its own"));
+    inShop(shop ->
+        assertThatIllegalArgumentException()
+            .isThrownBy(() -> shop.all("a", new Form(List.of(new Article()))))
+            .withMessageContaining("$Article that has no toString() of its own"));
   }
 }

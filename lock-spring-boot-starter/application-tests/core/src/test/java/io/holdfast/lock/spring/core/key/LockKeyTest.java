@@ -107,11 +107,10 @@ class LockKeyTest extends LockFixture {
   }
 
   private static void assertRejected(Function<Shop, List<String>> call, String message) {
-    inShop(
-        shop ->
-            assertThatIllegalArgumentException()
-                .isThrownBy(() -> call.apply(shop))
-                .withMessageContaining(message));
+    inShop(shop ->
+        assertThatIllegalArgumentException()
+            .isThrownBy(() -> call.apply(shop))
+            .withMessageContaining(message));
   }
 
   @Test
@@ -236,12 +235,11 @@ class LockKeyTest extends LockFixture {
 
   @Test
   void nullOnTheWay_isRejectedWithMethodAndKey() {
-    inShop(
-        shop ->
-            assertThatIllegalArgumentException()
-                .isThrownBy(() -> shop.ship(null))
-                .withMessageContaining("#{#order.id.get()}")
-                .withMessageContaining("Shop.ship"));
+    inShop(shop ->
+        assertThatIllegalArgumentException()
+            .isThrownBy(() -> shop.ship(null))
+            .withMessageContaining("#{#order.id.get()}")
+            .withMessageContaining("Shop.ship"));
   }
 
   @Test
@@ -249,11 +247,10 @@ class LockKeyTest extends LockFixture {
     application()
         .withBean(Shop.class)
         .withBean("sequence", Sequence.class)
-        .run(
-            context -> {
-              assertThat(context.getBean(Shop.class).reserve("a"))
-                  .containsExactlyInAnyOrder("ticket:1", "ticket:a");
-              assertThat(context.getBean(Sequence.class).calls()).isEqualTo(1);
-            });
+        .run(context -> {
+          assertThat(context.getBean(Shop.class).reserve("a"))
+              .containsExactlyInAnyOrder("ticket:1", "ticket:a");
+          assertThat(context.getBean(Sequence.class).calls()).isEqualTo(1);
+        });
   }
 }

@@ -103,12 +103,9 @@ class ParameterInNameRefusalTest extends LockFixture {
     application()
         .withPropertyValues("lock.name=invoice:#p0")
         .withBean(ClassUtils.resolveClassName(getClass().getName() + "$" + bean, null))
-        .run(
-            context ->
-                assertRejected(
-                    context,
-                    "so all calls would share one lock",
-                    "give this method " + correction));
+        .run(context ->
+            assertRejected(
+                context, "so all calls would share one lock", "give this method " + correction));
   }
 
   @ParameterizedTest
@@ -119,11 +116,10 @@ class ParameterInNameRefusalTest extends LockFixture {
     ApplicationContextRunner application =
         application().withPropertyValues("lock.name=" + name).withBean(HashTag.class);
 
-    application.run(
-        context ->
-            assertThat(context)
-                .getFailure()
-                .hasMessageContainingAll("\"%s\" is not evaluated".formatted(name), entry));
+    application.run(context ->
+        assertThat(context)
+            .getFailure()
+            .hasMessageContainingAll("\"%s\" is not evaluated".formatted(name), entry));
     application.withPropertyValues(entry).run(context -> assertThat(context).hasNotFailed());
   }
 
@@ -132,10 +128,9 @@ class ParameterInNameRefusalTest extends LockFixture {
     application()
         .withPropertyValues("lock.name=import:{0}")
         .withBean("late", Object.class, HashTag::new, bean -> bean.setLazyInit(true))
-        .run(
-            context ->
-                assertThatThrownBy(() -> context.getBean("late"))
-                    .hasMessageContaining("parameter-in-name"));
+        .run(context ->
+            assertThatThrownBy(() -> context.getBean("late"))
+                .hasMessageContaining("parameter-in-name"));
   }
 
   @Test

@@ -109,10 +109,9 @@ class SuspectKeyTest extends LockFixture {
         .withPropertyValues(
             "holdfast.lock.mistakes=fail",
             "holdfast.lock.accepted-mistakes=array-as-key:" + Messages.class.getName() + ".plain")
-        .run(
-            context ->
-                assertThat(context.getBean(Messages.class).plain(new byte[] {1, 2}))
-                    .containsExactly("message:1", "message:2"));
+        .run(context ->
+            assertThat(context.getBean(Messages.class).plain(new byte[] {1, 2}))
+                .containsExactly("message:1", "message:2"));
   }
 
   @ParameterizedTest

@@ -29,9 +29,8 @@ class TypeInKeyTest extends LockFixture {
   void type_thatTheThreadsClassLoaderLacks_isFound() {
     application()
         .withBean(Stock.class)
-        .run(
-            context ->
-                assertLocks(context.getBean(Stock.class), ClassLoader.getPlatformClassLoader()));
+        .run(context ->
+            assertLocks(context.getBean(Stock.class), ClassLoader.getPlatformClassLoader()));
   }
 
   @Test
@@ -47,11 +46,10 @@ class TypeInKeyTest extends LockFixture {
     application()
         .withClassLoader(new FilteredClassLoader(Region.class))
         .withBean(Stock.class)
-        .run(
-            context -> {
-              assertLocks(context.getBean(Stock.class), Region.class.getClassLoader());
-              assertLocks(context.getBean(Stock.class), ClassLoader.getPlatformClassLoader());
-            });
+        .run(context -> {
+          assertLocks(context.getBean(Stock.class), Region.class.getClassLoader());
+          assertLocks(context.getBean(Stock.class), ClassLoader.getPlatformClassLoader());
+        });
   }
 
   private static void assertLocks(Stock stock, ClassLoader ofThread) {

@@ -33,10 +33,8 @@ class LazyInitializationTest extends LockFixture {
 
   private static ApplicationContextRunner lazy() {
     return bare()
-        .withInitializer(
-            context ->
-                context.addBeanFactoryPostProcessor(
-                    new LazyInitializationBeanFactoryPostProcessor()))
+        .withInitializer(context ->
+            context.addBeanFactoryPostProcessor(new LazyInitializationBeanFactoryPostProcessor()))
         .withBean(
             LettuceConnectionFactory.class,
             () ->
@@ -47,24 +45,22 @@ class LazyInitializationTest extends LockFixture {
   @Test
   void close_endsLeases() {
     lazy()
-        .run(
-            context -> {
-              Lease lease = context.getBean(LockClient.class).lock("lazy:held").acquire();
-              context.getSourceApplicationContext().close();
-              assertThat(lease.state()).isEqualTo(LeaseState.LOST);
-            });
+        .run(context -> {
+          Lease lease = context.getBean(LockClient.class).lock("lazy:held").acquire();
+          context.getSourceApplicationContext().close();
+          assertThat(lease.state()).isEqualTo(LeaseState.LOST);
+        });
   }
 
   @Test
   void stop_keepsLeases() {
     lazy()
-        .run(
-            context -> {
-              try (Lease lease = context.getBean(LockClient.class).lock("lazy:stopped").acquire()) {
-                context.getSourceApplicationContext().stop();
-                assertThat(lease.isHeld()).isTrue();
-              }
-            });
+        .run(context -> {
+          try (Lease lease = context.getBean(LockClient.class).lock("lazy:stopped").acquire()) {
+            context.getSourceApplicationContext().stop();
+            assertThat(lease.isHeld()).isTrue();
+          }
+        });
   }
 
   /** With DevTools, for example, the context's loader is a child of the loader of Holdfast. */
@@ -73,30 +69,26 @@ class LazyInitializationTest extends LockFixture {
     ClassLoader ofContext = new ClassLoader(getClass().getClassLoader()) {};
     lazy()
         .withClassLoader(ofContext)
-        .run(
-            context -> {
-              CompletableFuture<ClassLoader> ofCallback = new CompletableFuture<>();
-              Thread.currentThread().setContextClassLoader(getClass().getClassLoader());
+        .run(context -> {
+          CompletableFuture<ClassLoader> ofCallback = new CompletableFuture<>();
+          Thread.currentThread().setContextClassLoader(getClass().getClassLoader());
 
-              context
-                  .getBean(LockClient.class)
-                  .election("lazy:loader")
-                  .observe(
-                      leader ->
-                          ofCallback.complete(Thread.currentThread().getContextClassLoader()));
+          context
+              .getBean(LockClient.class)
+              .election("lazy:loader")
+              .observe(
+                  leader -> ofCallback.complete(Thread.currentThread().getContextClassLoader()));
 
-              assertThat(ofCallback).succeedsWithin(Duration.ofMinutes(1)).isSameAs(ofContext);
-            });
+          assertThat(ofCallback).succeedsWithin(Duration.ofMinutes(1)).isSameAs(ofContext);
+        });
   }
 
   @Test
   void lockedMethod_createsNoClientAtTheStart() {
     lazy()
         .withBean(LifecycleTest.Worker.class)
-        .run(
-            context ->
-                assertThat(context.getBeanFactory().containsSingleton("holdfastLockClient"))
-                    .isFalse());
+        .run(context ->
+            assertThat(context.getBeanFactory().containsSingleton("holdfastLockClient")).isFalse());
   }
 
   @Test

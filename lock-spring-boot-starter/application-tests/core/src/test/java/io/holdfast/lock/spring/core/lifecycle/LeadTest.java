@@ -67,17 +67,15 @@ class LeadTest extends LockFixture {
 
   /** Adds a bean that starts the candidate, and then runs the action. */
   private ApplicationContextRunner leading(ApplicationContextRunner application, Runnable action) {
-    return application.withInitializer(
-        context ->
-            ((GenericApplicationContext) context)
-                .registerBean(
-                    Candidacy.class,
-                    () -> {
-                      Candidacy candidacy =
-                          context.getBean(LockClient.class).election(name).lead(work);
-                      action.run();
-                      return candidacy;
-                    }));
+    return application.withInitializer(context ->
+        ((GenericApplicationContext) context)
+            .registerBean(
+                Candidacy.class,
+                () -> {
+                  Candidacy candidacy = context.getBean(LockClient.class).election(name).lead(work);
+                  action.run();
+                  return candidacy;
+                }));
   }
 
   @Test
@@ -85,11 +83,10 @@ class LeadTest extends LockFixture {
     work.finish();
 
     leading(application(), () -> await().during(A_WHILE).until(work.terms::isEmpty))
-        .run(
-            context -> {
-              assertThat(context).hasNotFailed();
-              work.awaitTerm(1);
-            });
+        .run(context -> {
+          assertThat(context).hasNotFailed();
+          work.awaitTerm(1);
+        });
   }
 
   @ParameterizedTest
@@ -98,18 +95,17 @@ class LeadTest extends LockFixture {
     Feed feed = new Feed();
     leading(withClient(hasOwnClient), () -> {})
         .withBean(Feed.class, () -> feed)
-        .run(
-            context -> {
-              Lease term = work.awaitTerm(1);
+        .run(context -> {
+          Lease term = work.awaitTerm(1);
 
-              CompletableFuture<Void> closed = CompletableFuture.runAsync(context::close);
-              work.awaitInterrupt();
+          CompletableFuture<Void> closed = CompletableFuture.runAsync(context::close);
+          work.awaitInterrupt();
 
-              await().during(A_WHILE).until(() -> feed.running && term.isHeld());
-              work.finish();
-              closed.join();
-              assertThat(rival().election(name).leader()).isEmpty();
-            });
+          await().during(A_WHILE).until(() -> feed.running && term.isHeld());
+          work.finish();
+          closed.join();
+          assertThat(rival().election(name).leader()).isEmpty();
+        });
   }
 
   @ParameterizedTest
@@ -117,35 +113,33 @@ class LeadTest extends LockFixture {
   void restart_runsTheWorkAgain(boolean hasOwnClient) {
     work.finish();
     leading(withClient(hasOwnClient), () -> {})
-        .run(
-            context -> {
-              work.awaitTerm(1);
+        .run(context -> {
+          work.awaitTerm(1);
 
-              context.stop();
-              assertThat(rival().election(name).leader()).isEmpty();
-              context.start();
+          context.stop();
+          assertThat(rival().election(name).leader()).isEmpty();
+          context.start();
 
-              Lease term = work.awaitTerm(2);
-              assertThat(context.getBean(Candidacy.class).term()).contains(term);
-            });
+          Lease term = work.awaitTerm(2);
+          assertThat(context.getBean(Candidacy.class).term()).contains(term);
+        });
   }
 
   @Test
   void stepDown_afterARestart_endsTheNewTerm() {
     work.finish();
     leading(application(), () -> {})
-        .run(
-            context -> {
-              work.awaitTerm(1);
-              context.stop();
-              context.getBean(Candidacy.class).stepDown(); // Does nothing without a term.
-              context.start();
-              work.awaitTerm(2);
+        .run(context -> {
+          work.awaitTerm(1);
+          context.stop();
+          context.getBean(Candidacy.class).stepDown(); // Does nothing without a term.
+          context.start();
+          work.awaitTerm(2);
 
-              context.getBean(Candidacy.class).stepDown();
+          context.getBean(Candidacy.class).stepDown();
 
-              work.awaitTerm(3);
-            });
+          work.awaitTerm(3);
+        });
   }
 
   @AutoConfigureNoOpLocks
@@ -155,33 +149,31 @@ class LeadTest extends LockFixture {
   void stepDown_withNoOpLocks_interruptsTheWorkAndRunsItAgain() {
     work.finish();
     leading(new ApplicationContextRunner().withUserConfiguration(NoOp.class), () -> {})
-        .run(
-            context -> {
-              work.awaitTerm(1);
+        .run(context -> {
+          work.awaitTerm(1);
 
-              context.getBean(Candidacy.class).stepDown();
+          context.getBean(Candidacy.class).stepDown();
 
-              work.awaitTerm(2);
-            });
+          work.awaitTerm(2);
+        });
   }
 
   @Test
   void workThatOutlastsAStop_keepsItsLockAndDoesNotOverlapItself() {
     leading(application(), () -> {})
         .withPropertyValues("holdfast.lock.shutdown.wait-for-holders=100ms")
-        .run(
-            context -> {
-              work.awaitTerm(1);
+        .run(context -> {
+          work.awaitTerm(1);
 
-              context.stop();
-              assertThat(rival().admin().forceRelease(LockType.ELECTION, name, null).wasHeld())
-                  .isTrue();
-              context.start();
+          context.stop();
+          assertThat(rival().admin().forceRelease(LockType.ELECTION, name, null).wasHeld())
+              .isTrue();
+          context.start();
 
-              await().during(A_WHILE).until(() -> work.terms.size() == 1);
-              work.finish();
-              work.awaitTerm(2);
-            });
+          await().during(A_WHILE).until(() -> work.terms.size() == 1);
+          work.finish();
+          work.awaitTerm(2);
+        });
   }
 
   @Test
@@ -190,15 +182,13 @@ class LeadTest extends LockFixture {
     try (Candidacy leader = rival().election(name).campaign(term -> {})) {
       await().until(() -> leader.term().isPresent());
       leading(application(), () -> {})
-          .run(
-              context -> {
-                LockAdmin admin = context.getBean(LockClient.class).admin();
-                await()
-                    .until(
-                        () ->
-                            admin.localWaiters().stream()
-                                .anyMatch(each -> each.longestWait().toSeconds() > 0));
-              });
+          .run(context -> {
+            LockAdmin admin = context.getBean(LockClient.class).admin();
+            await()
+                .until(() ->
+                    admin.localWaiters().stream()
+                        .anyMatch(each -> each.longestWait().toSeconds() > 0));
+          });
     }
 
     assertThat(output).doesNotContain("Could not campaign in election '" + name);

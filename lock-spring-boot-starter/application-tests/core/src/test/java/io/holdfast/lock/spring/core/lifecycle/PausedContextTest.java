@@ -47,13 +47,12 @@ class PausedContextTest extends LockFixture {
   void lockedMethod_afterARestart_holdsItsLock() {
     withRedisOfBoot(bare(), redis().port())
         .withBean(Shop.class)
-        .run(
-            context -> {
-              pause(context.getSourceApplicationContext());
-              restart(context.getSourceApplicationContext());
+        .run(context -> {
+          pause(context.getSourceApplicationContext());
+          restart(context.getSourceApplicationContext());
 
-              assertThat(context.getBean(Shop.class).isLocked()).isTrue();
-            });
+          assertThat(context.getBean(Shop.class).isLocked()).isTrue();
+        });
   }
 
   @Test
@@ -61,16 +60,15 @@ class PausedContextTest extends LockFixture {
     LeaderWork work = new LeaderWork();
     work.finish();
     application()
-        .run(
-            context -> {
-              context.getBean(LockClient.class).election("paused").lead(work);
-              work.awaitTerm(1);
+        .run(context -> {
+          context.getBean(LockClient.class).election("paused").lead(work);
+          work.awaitTerm(1);
 
-              pause(context.getSourceApplicationContext());
-              assertThat(rival().election("paused").leader()).isEmpty();
-              restart(context.getSourceApplicationContext());
+          pause(context.getSourceApplicationContext());
+          assertThat(rival().election("paused").leader()).isEmpty();
+          restart(context.getSourceApplicationContext());
 
-              work.awaitTerm(2);
-            });
+          work.awaitTerm(2);
+        });
   }
 }

@@ -60,93 +60,88 @@ class RestartTest extends LockFixture {
   @Test
   void campaign_keepsItsTerm() {
     application()
-        .run(
-            context -> {
-              Recorder candidate = new Recorder();
-              Candidacy candidacy =
-                  context.getBean(LockClient.class).election("leader").campaign(candidate);
-              candidate.awaitEvents("elected");
-              Lease term = candidacy.term().orElseThrow();
+        .run(context -> {
+          Recorder candidate = new Recorder();
+          Candidacy candidacy =
+              context.getBean(LockClient.class).election("leader").campaign(candidate);
+          candidate.awaitEvents("elected");
+          Lease term = candidacy.term().orElseThrow();
 
-              restart(context.getSourceApplicationContext());
+          restart(context.getSourceApplicationContext());
 
-              assertThat(candidacy.term()).contains(term);
-              assertThat(candidate.events).containsExactly("elected");
-            });
+          assertThat(candidacy.term()).contains(term);
+          assertThat(candidate.events).containsExactly("elected");
+        });
   }
 
   @Test
   void tryHoldFor_outlastsARestart() {
     application()
-        .run(
-            context -> {
-              DistributedLock guard = context.getBean(LockClient.class).lock("restart-guard");
-              assertThat(guard.tryHoldFor(LEASE_TIME)).isTrue();
+        .run(context -> {
+          DistributedLock guard = context.getBean(LockClient.class).lock("restart-guard");
+          assertThat(guard.tryHoldFor(LEASE_TIME)).isTrue();
 
-              restart(context.getSourceApplicationContext());
+          restart(context.getSourceApplicationContext());
 
-              assertThat(guard.tryHoldFor(LEASE_TIME)).isFalse();
-              forceRelease("restart-guard");
-            });
+          assertThat(guard.tryHoldFor(LEASE_TIME)).isFalse();
+          forceRelease("restart-guard");
+        });
   }
 
   @Test
   void candidateThatResigned_doesNotCampaignAgain() {
     application()
-        .run(
-            context -> {
-              LeaderElection election = context.getBean(LockClient.class).election("resigned");
-              Recorder candidate = new Recorder();
-              Candidacy candidacy = election.campaign(candidate);
-              candidate.awaitEvents("elected");
-              candidacy.resign();
-              restart(context.getSourceApplicationContext());
-              Recorder next = new Recorder();
-              election.campaign(next);
-              next.awaitEvents("elected");
-              assertThat(candidate.events).containsExactly("elected");
-              assertThat(candidacy.term()).isEmpty();
-            });
+        .run(context -> {
+          LeaderElection election = context.getBean(LockClient.class).election("resigned");
+          Recorder candidate = new Recorder();
+          Candidacy candidacy = election.campaign(candidate);
+          candidate.awaitEvents("elected");
+          candidacy.resign();
+          restart(context.getSourceApplicationContext());
+          Recorder next = new Recorder();
+          election.campaign(next);
+          next.awaitEvents("elected");
+          assertThat(candidate.events).containsExactly("elected");
+          assertThat(candidacy.term()).isEmpty();
+        });
   }
 
   @Test
   void observerOfAnElection_seesTheNextLeader() {
     application()
-        .run(
-            context -> {
-              List<Optional<Leader>> seen = new CopyOnWriteArrayList<>();
-              LeaderElection election = context.getBean(LockClient.class).election("observed");
-              LeaderElection.Observation observation = election.observe(seen::add);
-              restart(context.getSourceApplicationContext());
-              try (Candidacy candidacy = election.campaign(new Recorder())) {
-                Awaitility.await().until(() -> seen.stream().anyMatch(Optional::isPresent));
-                assertThat(election.leader()).isPresent();
-                // The observer may learn of the term before the candidate does.
-                Awaitility.await().until(() -> candidacy.term().isPresent());
-              }
-              observation.close();
-            });
+        .run(context -> {
+          List<Optional<Leader>> seen = new CopyOnWriteArrayList<>();
+          LeaderElection election = context.getBean(LockClient.class).election("observed");
+          LeaderElection.Observation observation = election.observe(seen::add);
+          restart(context.getSourceApplicationContext());
+          try (Candidacy candidacy = election.campaign(new Recorder())) {
+            Awaitility.await().until(() -> seen.stream().anyMatch(Optional::isPresent));
+            assertThat(election.leader()).isPresent();
+            // The observer may learn of the term before the candidate does.
+            Awaitility.await().until(() -> candidacy.term().isPresent());
+          }
+          observation.close();
+        });
   }
 
   @Test
   void everyKindOfLock_isUsableAgain() {
     application()
-        .run(
-            context -> {
-              LockClient client = context.getBean(LockClient.class);
-              DistributedLatch latch = client.latch("latch", 2);
-              DistributedSemaphore semaphore = client.semaphore("permits", 2);
-              DistributedReadWriteLock readWrite = client.readWriteLock("table");
-              LockAdmin admin = client.admin();
-              restart(context.getSourceApplicationContext());
-              assertThat(latch.countDown("one")).isOne();
-              try (Lease permit = semaphore.permits(1).acquire();
-                  Lease write = readWrite.writeLock().acquire()) {
-                assertThat(permit.isHeld()).isTrue();
-                assertThat(write.isHeld()).isTrue();
-                assertThat(admin.localLeases()).hasSize(2);
-              }
-            });
+        .run(context -> {
+          LockClient client = context.getBean(LockClient.class);
+          DistributedLatch latch = client.latch("latch", 2);
+          DistributedSemaphore semaphore = client.semaphore("permits", 2);
+          DistributedReadWriteLock readWrite = client.readWriteLock("table");
+          LockAdmin admin = client.admin();
+          restart(context.getSourceApplicationContext());
+          assertThat(latch.countDown("one")).isOne();
+          try (Lease permit = semaphore.permits(1).acquire();
+              Lease write = readWrite.writeLock().acquire()) {
+            assertThat(permit.isHeld()).isTrue();
+            assertThat(write.isHeld()).isTrue();
+            assertThat(admin.localLeases()).hasSize(2);
+          }
+        });
   }
 
   @Test
@@ -155,16 +150,15 @@ class RestartTest extends LockFixture {
     bare()
         .withPropertyValues(
             "holdfast.lock.redis.uri=redis://127.0.0.1:" + port, "holdfast.lock.fail-fast=false")
-        .run(
-            context -> {
-              Recorder candidate = new Recorder();
-              Candidacy candidacy =
-                  context.getBean(LockClient.class).election("early").campaign(candidate);
-              try (InMemoryRedis late = InMemoryRedis.builder().port(port).start()) {
-                assertThat(late.port()).isEqualTo(port);
-                candidate.awaitEvents("elected");
-                candidacy.resign(); // Without Redis, the end of the context would wait for this.
-              }
-            });
+        .run(context -> {
+          Recorder candidate = new Recorder();
+          Candidacy candidacy =
+              context.getBean(LockClient.class).election("early").campaign(candidate);
+          try (InMemoryRedis late = InMemoryRedis.builder().port(port).start()) {
+            assertThat(late.port()).isEqualTo(port);
+            candidate.awaitEvents("elected");
+            candidacy.resign(); // Without Redis, the end of the context would wait for this.
+          }
+        });
   }
 }

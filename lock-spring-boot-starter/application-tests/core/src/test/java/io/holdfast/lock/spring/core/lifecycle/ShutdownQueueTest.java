@@ -93,21 +93,20 @@ class ShutdownQueueTest extends LockFixture {
         .withPropertyValues("holdfast.lock.shutdown.wait-for-holders=" + waitForHolders)
         .withBean(LockClient.class, () -> locks)
         .withBean(Stock.class)
-        .run(
-            context -> {
-              Stock stock = context.getBean(Stock.class);
-              for (int i = 0; i < CALLS; i++) {
-                threads.execute(() -> call(stock, isAnnotated));
-              }
-              await().until(() -> begun.get() == 1 && waiters() == CALLS - 1);
+        .run(context -> {
+          Stock stock = context.getBean(Stock.class);
+          for (int i = 0; i < CALLS; i++) {
+            threads.execute(() -> call(stock, isAnnotated));
+          }
+          await().until(() -> begun.get() == 1 && waiters() == CALLS - 1);
 
-              CompletableFuture<Void> closing = runUntilItWaits(context::close, threads);
-              endOneCallEach(Duration.ofMillis(millis));
-              await().until(() -> isDoneAfterAMoment(closing));
+          CompletableFuture<Void> closing = runUntilItWaits(context::close, threads);
+          endOneCallEach(Duration.ofMillis(millis));
+          await().until(() -> isDoneAfterAMoment(closing));
 
-              assertThat(begun).hasValue(served);
-              await().until(() -> refused.get() == CALLS - served);
-            });
+          assertThat(begun).hasValue(served);
+          await().until(() -> refused.get() == CALLS - served);
+        });
   }
 
   private void endOneCallEach(Duration interval) {

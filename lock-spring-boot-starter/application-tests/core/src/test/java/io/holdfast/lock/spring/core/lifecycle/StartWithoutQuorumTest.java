@@ -124,13 +124,12 @@ class StartWithoutQuorumTest {
   void client_canBeProxiedByItsClass() {
     startMasters();
     withoutQuorum()
-        .run(
-            context -> {
-              ProxyFactory proxies = new ProxyFactory(context.getBean(RedLockClient.class));
-              proxies.setProxyTargetClass(true);
+        .run(context -> {
+          ProxyFactory proxies = new ProxyFactory(context.getBean(RedLockClient.class));
+          proxies.setProxyTargetClass(true);
 
-              assertThat(((RedLockClient) proxies.getProxy()).status().quorum()).isEqualTo(2);
-            });
+          assertThat(((RedLockClient) proxies.getProxy()).status().quorum()).isEqualTo(2);
+        });
   }
 
   @Test

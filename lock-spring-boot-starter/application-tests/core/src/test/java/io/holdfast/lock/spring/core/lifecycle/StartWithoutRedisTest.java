@@ -79,10 +79,9 @@ class StartWithoutRedisTest extends LockFixture {
   @ExtendWith(OutputCaptureExtension.class)
   void start_waitsForRedisUntilTheConnectTimeout(CapturedOutput output) {
     CompletableFuture<Void> started =
-        CompletableFuture.runAsync(
-            () ->
-                withoutRedis("holdfast.lock.wait-time=0s")
-                    .run(context -> assertThat(context.getBean(Work.class).run()).isTrue()));
+        CompletableFuture.runAsync(() ->
+            withoutRedis("holdfast.lock.wait-time=0s")
+                .run(context -> assertThat(context.getBean(Work.class).run()).isTrue()));
     Awaitility.await().until(() -> output.getAll().contains("cannot connect to Redis yet"));
     try (InMemoryRedis late = InMemoryRedis.builder().port(port).start()) {
       assertThat(late.port()).isEqualTo(port);
@@ -122,13 +121,12 @@ class StartWithoutRedisTest extends LockFixture {
 
   private ApplicationContextRunner withBeanThatUses(Function<LockClient, ?> constructor) {
     return withoutRedis("holdfast.lock.redis.connect-timeout=2s", "holdfast.lock.wait-time=1h")
-        .withInitializer(
-            context ->
-                ((GenericApplicationContext) context)
-                    .registerBean(
-                        "user",
-                        Object.class,
-                        () -> constructor.apply(context.getBean(LockClient.class))));
+        .withInitializer(context ->
+            ((GenericApplicationContext) context)
+                .registerBean(
+                    "user",
+                    Object.class,
+                    () -> constructor.apply(context.getBean(LockClient.class))));
   }
 
   /** Waits for Redis in a constructor. */
@@ -158,11 +156,8 @@ class StartWithoutRedisTest extends LockFixture {
   @Timeout(120) // The constructor would wait for an hour.
   void start_ifAConstructorWaitsForRedis_failsAfterTheConnectTimeout(EarlyWait wait) {
     withBeanThatUses(wait::on)
-        .run(
-            context ->
-                assertThat(context)
-                    .getFailure()
-                    .hasCauseInstanceOf(LockUnavailableException.class));
+        .run(context ->
+            assertThat(context).getFailure().hasCauseInstanceOf(LockUnavailableException.class));
   }
 
   @Test
@@ -171,43 +166,39 @@ class StartWithoutRedisTest extends LockFixture {
     bare()
         .withPropertyValues(
             "holdfast.lock.redis.uri=redis://unknown:wrong@127.0.0.1:" + redis().port())
-        .withInitializer(
-            context ->
-                context.addBeanFactoryPostProcessor(
-                    new LazyInitializationBeanFactoryPostProcessor()))
-        .run(
-            context -> {
-              DistributedLock unused = context.getBean(LockClient.class).lock("lazy");
+        .withInitializer(context ->
+            context.addBeanFactoryPostProcessor(new LazyInitializationBeanFactoryPostProcessor()))
+        .run(context -> {
+          DistributedLock unused = context.getBean(LockClient.class).lock("lazy");
 
-              assertThat(output).contains("cannot connect to Redis yet", "WRONGPASS");
-            });
+          assertThat(output).contains("cannot connect to Redis yet", "WRONGPASS");
+        });
   }
 
   @Test
   void start_withoutFailFast_connectsInTheBackground() {
     // As in any outage, a call waits for Redis until its wait time ends.
     withoutRedis("holdfast.lock.fail-fast=false", "holdfast.lock.wait-time=0s")
-        .run(
-            context -> {
-              Work work = context.getBean(Work.class);
-              DistributedLock lock = context.getBean(LockClient.class).lock("later");
-              assertThat(health(context)).startsWith("DOWN");
-              assertThat(catchThrowable(work::run))
-                  .isInstanceOf(LockUnavailableException.class)
-                  .hasMessageContaining("'work'");
-              assertThat(catchThrowable(lock::acquire))
-                  .isInstanceOf(LockUnavailableException.class)
-                  .hasMessageContaining("'later'");
-              assertThat(catchThrowable(lock.acquireAsync().toCompletableFuture()::join))
-                  .hasCauseInstanceOf(LockUnavailableException.class);
+        .run(context -> {
+          Work work = context.getBean(Work.class);
+          DistributedLock lock = context.getBean(LockClient.class).lock("later");
+          assertThat(health(context)).startsWith("DOWN");
+          assertThat(catchThrowable(work::run))
+              .isInstanceOf(LockUnavailableException.class)
+              .hasMessageContaining("'work'");
+          assertThat(catchThrowable(lock::acquire))
+              .isInstanceOf(LockUnavailableException.class)
+              .hasMessageContaining("'later'");
+          assertThat(catchThrowable(lock.acquireAsync().toCompletableFuture()::join))
+              .hasCauseInstanceOf(LockUnavailableException.class);
 
-              try (InMemoryRedis late = InMemoryRedis.builder().port(port).start()) {
-                assertThat(late.port()).isEqualTo(port);
-                Awaitility.await().until(() -> health(context).startsWith("UP"));
-                assertThat(work.run()).isTrue();
-                lock.acquire().close();
-              }
-            });
+          try (InMemoryRedis late = InMemoryRedis.builder().port(port).start()) {
+            assertThat(late.port()).isEqualTo(port);
+            Awaitility.await().until(() -> health(context).startsWith("UP"));
+            assertThat(work.run()).isTrue();
+            lock.acquire().close();
+          }
+        });
   }
 
   @Test
@@ -215,19 +206,18 @@ class StartWithoutRedisTest extends LockFixture {
   void refusedAttempts_onTheApplicationsRedis_logNoErrorLater(CapturedOutput output) {
     withRedisOfBoot(bare(), port)
         .withPropertyValues("holdfast.lock.fail-fast=false", "spring.data.redis.timeout=500ms")
-        .run(
-            context -> {
-              AtomicBoolean handshakesTimedOut = new AtomicBoolean();
-              context
-                  .getBean(ClientResources.class)
-                  .timer()
-                  .newTimeout(timeout -> handshakesTimedOut.set(true), 2, TimeUnit.SECONDS);
-              Awaitility.await().untilTrue(handshakesTimedOut);
+        .run(context -> {
+          AtomicBoolean handshakesTimedOut = new AtomicBoolean();
+          context
+              .getBean(ClientResources.class)
+              .timer()
+              .newTimeout(timeout -> handshakesTimedOut.set(true), 2, TimeUnit.SECONDS);
+          Awaitility.await().untilTrue(handshakesTimedOut);
 
-              assertThat(output)
-                  .contains("cannot connect to Redis yet")
-                  .doesNotContain("Event loop shut down");
-            });
+          assertThat(output)
+              .contains("cannot connect to Redis yet")
+              .doesNotContain("Event loop shut down");
+        });
   }
 
   @Test
@@ -235,15 +225,14 @@ class StartWithoutRedisTest extends LockFixture {
     withRedisOfBoot(bare(), port)
         .withBean(Work.class)
         .withPropertyValues("holdfast.lock.fail-fast=false")
-        .run(
-            context -> {
-              try (InMemoryRedis late = InMemoryRedis.builder().port(port).start()) {
-                assertThat(late.port()).isEqualTo(port);
-                Awaitility.await()
-                    .ignoreException(LockUnavailableException.class)
-                    .until(context.getBean(Work.class)::run);
-              }
-            });
+        .run(context -> {
+          try (InMemoryRedis late = InMemoryRedis.builder().port(port).start()) {
+            assertThat(late.port()).isEqualTo(port);
+            Awaitility.await()
+                .ignoreException(LockUnavailableException.class)
+                .until(context.getBean(Work.class)::run);
+          }
+        });
   }
 
   /** Remembers the threads of each Lettuce client that it creates. */
@@ -275,12 +264,11 @@ class StartWithoutRedisTest extends LockFixture {
     bare()
         .withBean(LettuceConnectionFactory.class, () -> factory)
         .withPropertyValues("holdfast.lock.fail-fast=false")
-        .run(
-            context -> {
-              context.getSourceApplicationContext().close();
+        .run(context -> {
+          context.getSourceApplicationContext().close();
 
-              factory.awaitEndOfThreads();
-            });
+          factory.awaitEndOfThreads();
+        });
   }
 
   @Test
@@ -306,12 +294,11 @@ class StartWithoutRedisTest extends LockFixture {
   void health_reflectsTheStateOfRedis() {
     try (InMemoryRedis own = InMemoryRedis.builder().port(port).start()) {
       withoutRedis()
-          .run(
-              context -> {
-                Awaitility.await().until(() -> health(context).startsWith("UP"));
-                own.close();
-                Awaitility.await().until(() -> health(context).startsWith("DOWN"));
-              });
+          .run(context -> {
+            Awaitility.await().until(() -> health(context).startsWith("UP"));
+            own.close();
+            Awaitility.await().until(() -> health(context).startsWith("DOWN"));
+          });
     }
   }
 

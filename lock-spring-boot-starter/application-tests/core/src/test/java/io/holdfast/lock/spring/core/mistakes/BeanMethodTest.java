@@ -180,11 +180,8 @@ class BeanMethodTest extends LockFixture {
   @ValueSource(strings = {"runner", "consumer", "namedRunner", "ownLambda", "anonymous", "lazy"})
   void callback_failsTheStart(String method) {
     acceptingAllBut(method)
-        .run(
-            context ->
-                assertThat(context)
-                    .getFailure()
-                    .hasMessageContaining("Callbacks." + method + WARNING));
+        .run(context ->
+            assertThat(context).getFailure().hasMessageContaining("Callbacks." + method + WARNING));
   }
 
   @Test

@@ -135,11 +135,10 @@ class RedisCacheTest extends LockFixture {
     locked
         .withBean(
             "lazy", CacheManager.class, RedisCacheTest::redisCache, bean -> bean.setLazyInit(true))
-        .run(
-            context -> {
-              assertThat(context.getBeanFactory().containsSingleton("lazy")).isFalse();
-              assertThat(context.getBean(CacheManager.class).getCacheNames()).isEmpty();
-            });
+        .run(context -> {
+          assertThat(context.getBeanFactory().containsSingleton("lazy")).isFalse();
+          assertThat(context.getBean(CacheManager.class).getCacheNames()).isEmpty();
+        });
 
     assertThat(warnings(log)).isEqualTo(EXPECTED);
   }

@@ -109,11 +109,10 @@ class StartupMistakesTest extends LockFixture {
   @Test
   void fail_refusesTheStartupWithAllFindings() {
     with("fail", Kinds.class, Permits.class)
-        .run(
-            context ->
-                assertThat(context)
-                    .getFailure()
-                    .hasMessageContainingAll("mixed-kinds:prices:*", "mixed-permits:export"));
+        .run(context ->
+            assertThat(context)
+                .getFailure()
+                .hasMessageContainingAll("mixed-kinds:prices:*", "mixed-permits:export"));
   }
 
   @Test
@@ -121,14 +120,12 @@ class StartupMistakesTest extends LockFixture {
     assertStarts(
         application()
             .withBean(Kinds.class)
-            .withInitializer(
-                context ->
-                    context
-                        .getEnvironment()
-                        .getPropertySources()
-                        .addFirst(
-                            new MapPropertySource(
-                                "yaml", Map.of("holdfast.lock.mistakes", false)))));
+            .withInitializer(context ->
+                context
+                    .getEnvironment()
+                    .getPropertySources()
+                    .addFirst(
+                        new MapPropertySource("yaml", Map.of("holdfast.lock.mistakes", false)))));
 
     assertThat(output).doesNotContain("mixed-kinds");
   }
@@ -182,9 +179,8 @@ class StartupMistakesTest extends LockFixture {
   void wrongPrefix_failsTheStart(String wrong, String meant, CapturedOutput output) {
     withoutKeyPrefix()
         .withPropertyValues("holdfast.lock.embedded=true", wrong + "=secret")
-        .run(
-            context ->
-                assertRejected(context, "There is no property", "Write holdfast.lock." + meant));
+        .run(context ->
+            assertRejected(context, "There is no property", "Write holdfast.lock." + meant));
 
     assertThat(output).doesNotContain("secret");
   }

@@ -178,12 +178,10 @@ class BeanKindsTest extends LockFixture {
   @Test
   void annotatedMethod_isLocked_ifItsBeanIsCreatedOnDemand() {
     application()
-        .run(
-            context -> {
-              LockedWork created =
-                  context.getAutowireCapableBeanFactory().createBean(LockedWork.class);
-              assertThat(created.isLocked()).isTrue();
-            });
+        .run(context -> {
+          LockedWork created = context.getAutowireCapableBeanFactory().createBean(LockedWork.class);
+          assertThat(created.isLocked()).isTrue();
+        });
   }
 
   @Test
@@ -191,10 +189,9 @@ class BeanKindsTest extends LockFixture {
     application()
         .withInitializer(
             context -> context.getBeanFactory().registerSingleton("work", new LockedWork()))
-        .run(
-            context ->
-                assertThat(context)
-                    .getFailure()
-                    .hasMessageContaining("its methods would run unlocked"));
+        .run(context ->
+            assertThat(context)
+                .getFailure()
+                .hasMessageContaining("its methods would run unlocked"));
   }
 }

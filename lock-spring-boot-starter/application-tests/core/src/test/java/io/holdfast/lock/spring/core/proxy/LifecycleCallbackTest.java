@@ -110,9 +110,8 @@ class LifecycleCallbackTest extends LockFixture {
   void callbackWithALock_failsTheStart(Class<?> bean) {
     application()
         .withUserConfiguration(bean)
-        .run(
-            context ->
-                assertRejected(context, "Spring calls it without the lock", "@EventListener"));
+        .run(context ->
+            assertRejected(context, "Spring calls it without the lock", "@EventListener"));
   }
 
   @ParameterizedTest

@@ -89,11 +89,10 @@ class LockedInterfaceTest extends LockFixture {
   @Test
   void annotatedMethodThatOverridesAGenericOne_locks() {
     articles()
-        .run(
-            context -> {
-              Repository<String> repository = context.getBean(Articles.class);
-              assertThat(repository.save("tea")).isFalse();
-            });
+        .run(context -> {
+          Repository<String> repository = context.getBean(Articles.class);
+          assertThat(repository.save("tea")).isFalse();
+        });
   }
 
   @Test
@@ -127,11 +126,10 @@ class LockedInterfaceTest extends LockFixture {
     application()
         .withPropertyValues("spring.aop.proxy-target-class=false")
         .withBean(ArticleFile.class)
-        .run(
-            context -> {
-              @SuppressWarnings("unchecked")
-              Repository<String> file = context.getBean(Repository.class);
-              assertThat(file.save("tea")).isFalse();
-            });
+        .run(context -> {
+          @SuppressWarnings("unchecked")
+          Repository<String> file = context.getBean(Repository.class);
+          assertThat(file.save("tea")).isFalse();
+        });
   }
 }

@@ -53,15 +53,14 @@ class MethodSecurityTest extends LockFixture {
   void deniedCall_doesNotWaitForTheLock() {
     logIn("ROLE_CLERK");
     secured()
-        .run(
-            context -> {
-              Safe safe = context.getBean(Safe.class);
-              try (Lease elsewhere = holdElsewhere("safe")) {
-                assertThat(elsewhere.isHeld()).isTrue();
-                assertThat(catchThrowable(safe::isFreeInside))
-                    .isInstanceOf(AccessDeniedException.class);
-              }
-            });
+        .run(context -> {
+          Safe safe = context.getBean(Safe.class);
+          try (Lease elsewhere = holdElsewhere("safe")) {
+            assertThat(elsewhere.isHeld()).isTrue();
+            assertThat(catchThrowable(safe::isFreeInside))
+                .isInstanceOf(AccessDeniedException.class);
+          }
+        });
   }
 
   @Test

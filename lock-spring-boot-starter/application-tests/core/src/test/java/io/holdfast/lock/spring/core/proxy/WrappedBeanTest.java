@@ -128,22 +128,20 @@ class WrappedBeanTest extends LockFixture {
   @Test
   void wrapperThatHidesTheAnnotation_failsTheStart() {
     shipping(Early.class)
-        .run(
-            context ->
-                assertThat(context)
-                    .getFailure()
-                    .hasStackTraceContaining("its methods would run unlocked"));
+        .run(context ->
+            assertThat(context)
+                .getFailure()
+                .hasStackTraceContaining("its methods would run unlocked"));
   }
 
   @Test
   void ownProxy_ofAnObjectThatIsNoBean_failsTheStart() {
     application()
         .withUserConfiguration(OwnProxy.class)
-        .run(
-            context ->
-                assertThat(context)
-                    .getFailure()
-                    .hasStackTraceContaining("Declare the target as a bean of its own"));
+        .run(context ->
+            assertThat(context)
+                .getFailure()
+                .hasStackTraceContaining("Declare the target as a bean of its own"));
   }
 
   @Test
@@ -158,10 +156,9 @@ class WrappedBeanTest extends LockFixture {
     application()
         .withInitializer(
             context -> context.getBeanFactory().registerSingleton("own", new LockedShipping()))
-        .run(
-            context ->
-                assertThat(context)
-                    .getFailure()
-                    .hasStackTraceContaining("its methods would run unlocked"));
+        .run(context ->
+            assertThat(context)
+                .getFailure()
+                .hasStackTraceContaining("its methods would run unlocked"));
   }
 }

@@ -80,55 +80,48 @@ class WrappedClientTest extends LockFixture {
 
   @Test
   void lockInCode_insideATransaction_isRefused() {
-    application.run(
-        context -> {
-          LockClient locks = context.getBean(LockClient.class);
+    application.run(context -> {
+      LockClient locks = context.getBean(LockClient.class);
 
-          assertThatIllegalStateException()
-              .isThrownBy(
-                  () -> transactions.execute(any -> locks.reentrantLock("inside").tryLock()))
-              .withMessageContaining("lock-in-transaction");
-        });
+      assertThatIllegalStateException()
+          .isThrownBy(() -> transactions.execute(any -> locks.reentrantLock("inside").tryLock()))
+          .withMessageContaining("lock-in-transaction");
+    });
   }
 
   @Test
   void knownLoss_rollsBack() {
-    application.run(
-        context -> {
-          LockClient locks = context.getBean(LockClient.class);
+    application.run(context -> {
+      LockClient locks = context.getBean(LockClient.class);
 
-          assertThatThrownBy(
-                  () ->
-                      locks
-                          .lock("lost")
-                          .withLease(
-                              lease ->
-                                  transactions.executeWithoutResult(
-                                      any -> {
-                                        forceRelease("lost");
-                                        await().until(() -> !lease.isHeld());
-                                      })))
-              .isInstanceOf(LeaseLostException.class);
+      assertThatThrownBy(() ->
+              locks
+                  .lock("lost")
+                  .withLease(lease ->
+                      transactions.executeWithoutResult(any -> {
+                        forceRelease("lost");
+                        await().until(() -> !lease.isHeld());
+                      })))
+          .isInstanceOf(LeaseLostException.class);
 
-          assertThat(ends).containsExactly("rollback");
-        });
+      assertThat(ends).containsExactly("rollback");
+    });
   }
 
   @Test
   void annotatedMethod_inheritsTheOptionsOfTheClient() {
     application
         .withPropertyValues("holdfast.lock.shutdown.wait-for-holders=0s")
-        .run(
-            context -> {
-              CompletableFuture<?> result = context.getBean(Service.class).endless();
+        .run(context -> {
+          CompletableFuture<?> result = context.getBean(Service.class).endless();
 
-              forceRelease("endless");
+          forceRelease("endless");
 
-              assertThat(result)
-                  .failsWithin(Duration.ofSeconds(40))
-                  .withThrowableThat()
-                  .withCauseInstanceOf(LeaseLostException.class);
-            });
+          assertThat(result)
+              .failsWithin(Duration.ofSeconds(40))
+              .withThrowableThat()
+              .withCauseInstanceOf(LeaseLostException.class);
+        });
   }
 
   @Test

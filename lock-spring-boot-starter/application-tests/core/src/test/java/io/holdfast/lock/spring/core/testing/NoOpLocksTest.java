@@ -129,15 +129,14 @@ class NoOpLocksTest {
     LeaderWork work = LeaderWork.prompt();
     new ApplicationContextRunner()
         .withUserConfiguration(NoOpLocks.class)
-        .run(
-            context -> {
-              LockClient locks = context.getBean(LockClient.class);
-              locks.election("feed").lead(work);
-              Lease term = work.awaitTerm(1);
+        .run(context -> {
+          LockClient locks = context.getBean(LockClient.class);
+          locks.election("feed").lead(work);
+          Lease term = work.awaitTerm(1);
 
-              locks.shutdown(Duration.ofHours(1));
+          locks.shutdown(Duration.ofHours(1));
 
-              assertThat(term.state()).isEqualTo(LeaseState.RELEASED);
-            });
+          assertThat(term.state()).isEqualTo(LeaseState.RELEASED);
+        });
   }
 }

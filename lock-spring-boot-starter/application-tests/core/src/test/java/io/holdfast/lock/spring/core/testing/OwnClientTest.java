@@ -37,11 +37,8 @@ class OwnClientTest extends LockFixture {
   void ownClient_causesOneWarning(boolean isLazy, CapturedOutput log) {
     (isLazy ? test.withBean(LazyInitializationBeanFactoryPostProcessor.class) : test)
         .withBean(LockClient.class, () -> connect(redis().uri()))
-        .run(
-            context ->
-                assertThat(log)
-                    .containsOnlyOnce(WARNING)
-                    .doesNotContain("The starter does not use"));
+        .run(context ->
+            assertThat(log).containsOnlyOnce(WARNING).doesNotContain("The starter does not use"));
   }
 
   @Test

@@ -85,19 +85,16 @@ class OwnTransactionInsideTest extends LockFixture {
   private List<Throwable> order(
       ApplicationContextRunner shop, BiConsumer<Orders, List<String>> order) {
     CompletableFuture<List<Throwable>> failures = new CompletableFuture<>();
-    shop.run(
-        context -> {
-          Orders orders = context.getBean(Orders.class);
-          List<CompletableFuture<Stream<Throwable>>> both =
-              Stream.of(List.of("a", "b"), List.of("b", "a"))
-                  .map(
-                      items ->
-                          CompletableFuture.runAsync(() -> order.accept(orders, items), threads))
-                  .map(call -> call.handle((none, failure) -> Stream.ofNullable(failure)))
-                  .toList();
-          failures.complete(
-              both.stream().flatMap(CompletableFuture::join).map(Throwable::getCause).toList());
-        });
+    shop.run(context -> {
+      Orders orders = context.getBean(Orders.class);
+      List<CompletableFuture<Stream<Throwable>>> both =
+          Stream.of(List.of("a", "b"), List.of("b", "a"))
+              .map(items -> CompletableFuture.runAsync(() -> order.accept(orders, items), threads))
+              .map(call -> call.handle((none, failure) -> Stream.ofNullable(failure)))
+              .toList();
+      failures.complete(
+          both.stream().flatMap(CompletableFuture::join).map(Throwable::getCause).toList());
+    });
     return failures.join();
   }
 

@@ -103,10 +103,8 @@ class DatabaseAdviceTest {
                 LockAutoConfiguration.class, LockAnnotationAutoConfiguration.class))
         .withBean(JdbcTransactionManager.class, () -> new JdbcTransactionManager(database))
         .withUserConfiguration(Application.class, Service.class)
-        .run(
-            context ->
-                test.accept(
-                    context.getBean(Service.class), context.getBean(LockClient.class).admin()));
+        .run(context ->
+            test.accept(context.getBean(Service.class), context.getBean(LockClient.class).admin()));
   }
 
   @ParameterizedTest
@@ -120,12 +118,11 @@ class DatabaseAdviceTest {
           CompletableFuture<Void> waiter =
               held.thenRunAsync(locksFirst ? call : () -> service.begin(call));
 
-          service.lock(
-              () -> {
-                held.complete(null);
-                await().atMost(Duration.ofMinutes(1)).until(() -> !admin.localWaiters().isEmpty());
-                assertThat(primary.getHikariPoolMXBean().getIdleConnections()).isEqualTo(idle);
-              });
+          service.lock(() -> {
+            held.complete(null);
+            await().atMost(Duration.ofMinutes(1)).until(() -> !admin.localWaiters().isEmpty());
+            assertThat(primary.getHikariPoolMXBean().getIdleConnections()).isEqualTo(idle);
+          });
           waiter.join();
         },
         "holdfast.lock.accepted-mistakes=*");
@@ -172,11 +169,9 @@ class DatabaseAdviceTest {
           primary,
           (service, admin) -> {
             for (EntityManagerFactory instance : List.of(first, second, first)) {
-              service.lock(
-                  () ->
-                      instance.runInTransaction(
-                          entities ->
-                              entities.find(HibernateCacheTest.Account.class, 1).balance++));
+              service.lock(() ->
+                  instance.runInTransaction(
+                      entities -> entities.find(HibernateCacheTest.Account.class, 1).balance++));
             }
           });
     }

@@ -172,27 +172,26 @@ class DatabaseChoiceTest {
             "holdfast.lock.accepted-mistakes=shop," + twin + "," + twin + "InTransaction")
         .withBean(Shop.class)
         .withInitializer(context -> register((GenericApplicationContext) context, routing, cache))
-        .run(
-            context -> {
-              Shop shop = context.getBean(Shop.class);
-              assertThat(buy(context, Scope.VIEW, shop::plain))
-                  .isEqualTo(
-                      routing == Routing.NONE
-                          ? new Outcome(false, 1, 0, 0)
-                          : new Outcome(false, 0, 1, 0));
-              for (Outage outage : Outage.values()) {
-                reports.isDown = outage == Outage.REPORTS;
-                first.isDown = outage == Outage.DEFAULT_TENANT;
-                for (Scope scope : Scope.values()) {
-                  assertThat(buy(context, scope, shop::fenced))
-                      .as("in %s, outage %s", scope, outage)
-                      .isEqualTo(buy(context, scope, shop::plain));
-                  assertThat(buy(context, scope, shop::fencedInTransaction))
-                      .as("transactional in %s, outage %s", scope, outage)
-                      .isEqualTo(buy(context, scope, shop::plainInTransaction));
-                }
-              }
-            });
+        .run(context -> {
+          Shop shop = context.getBean(Shop.class);
+          assertThat(buy(context, Scope.VIEW, shop::plain))
+              .isEqualTo(
+                  routing == Routing.NONE
+                      ? new Outcome(false, 1, 0, 0)
+                      : new Outcome(false, 0, 1, 0));
+          for (Outage outage : Outage.values()) {
+            reports.isDown = outage == Outage.REPORTS;
+            first.isDown = outage == Outage.DEFAULT_TENANT;
+            for (Scope scope : Scope.values()) {
+              assertThat(buy(context, scope, shop::fenced))
+                  .as("in %s, outage %s", scope, outage)
+                  .isEqualTo(buy(context, scope, shop::plain));
+              assertThat(buy(context, scope, shop::fencedInTransaction))
+                  .as("transactional in %s, outage %s", scope, outage)
+                  .isEqualTo(buy(context, scope, shop::plainInTransaction));
+            }
+          }
+        });
     assertThat(output.getAll().contains("has a second-level")).isEqualTo(cache != Cache.NONE);
   }
 
@@ -207,24 +206,22 @@ class DatabaseChoiceTest {
           if (scope == Scope.VIEW_THAT_HAS_READ || scope == Scope.TRANSACTION_THAT_HAS_READ) {
             entities.find(Purchase.class, -1);
           }
-          method.accept(
-              () -> {
-                tenant = "second";
-                transaction.executeWithoutResult(status -> entities.persist(new Purchase()));
-              });
+          method.accept(() -> {
+            tenant = "second";
+            transaction.executeWithoutResult(status -> entities.persist(new Purchase()));
+          });
         };
     tenant = null;
     reports.requests = 0;
     Throwable failure =
-        catchThrowable(
-            () -> {
-              switch (scope) {
-                case NOTHING -> call.run();
-                case VIEW, VIEW_THAT_HAS_READ -> inView(jpa, call);
-                case TRANSACTION, TRANSACTION_THAT_HAS_READ ->
-                    transaction.executeWithoutResult(status -> call.run());
-              }
-            });
+        catchThrowable(() -> {
+          switch (scope) {
+            case NOTHING -> call.run();
+            case VIEW, VIEW_THAT_HAS_READ -> inView(jpa, call);
+            case TRANSACTION, TRANSACTION_THAT_HAS_READ ->
+                transaction.executeWithoutResult(status -> call.run());
+          }
+        });
     return new Outcome(
         failure != null,
         first.direct.update("DELETE FROM purchase"),

@@ -26,40 +26,37 @@ class DruidTest {
 
   @Test
   void connectionOfItsOwnType_worksAndReturnsToThePool() {
-    application.run(
-        context -> {
-          DruidDataSource pool = context.getBean(DruidDataSource.class);
+    application.run(context -> {
+      DruidDataSource pool = context.getBean(DruidDataSource.class);
 
-          try (DruidPooledConnection connection = pool.getConnection()) {
-            assertThat(connection.getConnectionHolder().getDataSource().getActiveCount()).isOne();
-          }
+      try (DruidPooledConnection connection = pool.getConnection()) {
+        assertThat(connection.getConnectionHolder().getDataSource().getActiveCount()).isOne();
+      }
 
-          assertThat(pool.getActiveCount()).isZero();
-        });
+      assertThat(pool.getActiveCount()).isZero();
+    });
   }
 
   @Test
   void olderHolder_withAConnectionOfItsOwnType_commitsNothing() {
-    application.run(
-        context -> {
-          Bank bank = context.getBean(Bank.class);
-          DruidDataSource pool = context.getBean(DruidDataSource.class);
-          Runnable older =
-              () -> {
-                try (DruidPooledConnection connection = pool.getConnection(60_000);
-                    Statement statement = connection.createStatement()) {
-                  statement.execute("SELECT balance FROM account");
-                  bank.overtake();
-                  statement.execute("UPDATE account SET balance = 110");
-                } catch (SQLException e) {
-                  throw new AssertionError(e);
-                }
-              };
+    application.run(context -> {
+      Bank bank = context.getBean(Bank.class);
+      DruidDataSource pool = context.getBean(DruidDataSource.class);
+      Runnable older =
+          () -> {
+            try (DruidPooledConnection connection = pool.getConnection(60_000);
+                Statement statement = connection.createStatement()) {
+              statement.execute("SELECT balance FROM account");
+              bank.overtake();
+              statement.execute("UPDATE account SET balance = 110");
+            } catch (SQLException e) {
+              throw new AssertionError(e);
+            }
+          };
 
-          assertThatThrownBy(() -> bank.locked(older))
-              .isInstanceOf(StaleFencingTokenException.class);
+      assertThatThrownBy(() -> bank.locked(older)).isInstanceOf(StaleFencingTokenException.class);
 
-          assertThat(bank.read()).isEqualTo(101);
-        });
+      assertThat(bank.read()).isEqualTo(101);
+    });
   }
 }

@@ -67,64 +67,57 @@ class DynamicDataSourceTest {
 
   @Test
   void holder_commitsAndIsWarned(CapturedOutput output) {
-    application.run(
-        context -> {
-          Bank bank = context.getBean(Bank.class);
-          Transactions transactions = context.getBean(Transactions.class);
+    application.run(context -> {
+      Bank bank = context.getBean(Bank.class);
+      Transactions transactions = context.getBean(Transactions.class);
 
-          bank.locked(() -> transactions.run(() -> bank.write(bank.read() + 10)));
+      bank.locked(() -> transactions.run(() -> bank.write(bank.read() + 10)));
 
-          assertThat(bank.read()).isEqualTo(110);
-          assertThat(output).contains("Bank.locked is fenced, but uses a connection that ignores");
-        });
+      assertThat(bank.read()).isEqualTo(110);
+      assertThat(output).contains("Bank.locked is fenced, but uses a connection that ignores");
+    });
   }
 
   @Test
   void olderHolder_isRefusedBeforeItWrites() {
-    application.run(
-        context -> {
-          Bank bank = context.getBean(Bank.class);
-          Transactions transactions = context.getBean(Transactions.class);
+    application.run(context -> {
+      Bank bank = context.getBean(Bank.class);
+      Transactions transactions = context.getBean(Transactions.class);
 
-          bank.locked(
-              () -> {
-                bank.read();
-                // The transaction commits, because the refusal does not leave it.
-                transactions.run(
-                    () ->
-                        assertThatThrownBy(bank::addTooLate)
-                            .isInstanceOf(StaleFencingTokenException.class));
-              });
+      bank.locked(() -> {
+        bank.read();
+        // The transaction commits, because the refusal does not leave it.
+        transactions.run(() ->
+            assertThatThrownBy(bank::addTooLate).isInstanceOf(StaleFencingTokenException.class));
+      });
 
-          assertThat(bank.read()).isEqualTo(101);
-        });
+      assertThat(bank.read()).isEqualTo(101);
+    });
   }
 
   @Test
   void newerHolder_directlyAfterAWrite_waitsForItsCommit() {
-    application.run(
-        context -> {
-          Bank bank = context.getBean(Bank.class);
-          Transactions transactions = context.getBean(Transactions.class);
-          JdbcTemplate jdbc = new JdbcTemplate(context.getBean(DataSource.class));
-          AtomicReference<CompletableFuture<?>> newer = new AtomicReference<>();
-          StatementCallback<Boolean> writeAndPause =
-              statement -> {
-                statement.execute("UPDATE account SET balance = 110");
-                newer.set(bank.startNewer(() -> bank.write(bank.read() + 1)));
-                awaitBlockedSession();
-                return true;
-              };
+    application.run(context -> {
+      Bank bank = context.getBean(Bank.class);
+      Transactions transactions = context.getBean(Transactions.class);
+      JdbcTemplate jdbc = new JdbcTemplate(context.getBean(DataSource.class));
+      AtomicReference<CompletableFuture<?>> newer = new AtomicReference<>();
+      StatementCallback<Boolean> writeAndPause =
+          statement -> {
+            statement.execute("UPDATE account SET balance = 110");
+            newer.set(bank.startNewer(() -> bank.write(bank.read() + 1)));
+            awaitBlockedSession();
+            return true;
+          };
 
-          bank.locked(
-              () -> {
-                bank.read();
-                transactions.run(() -> jdbc.execute(writeAndPause));
-              });
+      bank.locked(() -> {
+        bank.read();
+        transactions.run(() -> jdbc.execute(writeAndPause));
+      });
 
-          newer.get().join();
-          assertThat(bank.read()).isEqualTo(111);
-        });
+      newer.get().join();
+      assertThat(bank.read()).isEqualTo(111);
+    });
   }
 
   private static void awaitBlockedSession() {

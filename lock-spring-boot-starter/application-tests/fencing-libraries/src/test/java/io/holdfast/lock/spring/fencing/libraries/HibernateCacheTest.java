@@ -136,200 +136,184 @@ class HibernateCacheTest {
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void readUnderALock_withAnyEntityManager_returnsTheUpdateOfAnotherInstance(boolean byQuery) {
-    application.run(
-        context ->
-            withSharedManager(
-                context,
-                entities -> {
-                  Bank bank = context.getBean(Bank.class);
-                  Lock inCode = context.getBean(LockClient.class).reentrantLock("in code");
-                  List<Consumer<Runnable>> locks =
-                      List.of(
-                          bank::locked,
-                          bank::inTransaction,
-                          work -> {
-                            inCode.lock();
-                            try {
-                              work.run();
-                            } finally {
-                              inCode.unlock();
-                            }
-                          });
-                  for (Consumer<Runnable> lock : locks) {
-                    for (boolean hasView : List.of(false, true)) {
-                      long stored = balance(entities, byQuery) + 1000;
-                      bank.write(stored);
-                      assertThat(balance(entities, byQuery))
-                          .as("without a lock")
-                          .isNotEqualTo(stored);
-                      Runnable read =
-                          () ->
-                              lock.accept(
-                                  () -> assertThat(balance(entities, byQuery)).isEqualTo(stored));
+    application.run(context ->
+        withSharedManager(
+            context,
+            entities -> {
+              Bank bank = context.getBean(Bank.class);
+              Lock inCode = context.getBean(LockClient.class).reentrantLock("in code");
+              List<Consumer<Runnable>> locks =
+                  List.of(
+                      bank::locked,
+                      bank::inTransaction,
+                      work -> {
+                        inCode.lock();
+                        try {
+                          work.run();
+                        } finally {
+                          inCode.unlock();
+                        }
+                      });
+              for (Consumer<Runnable> lock : locks) {
+                for (boolean hasView : List.of(false, true)) {
+                  long stored = balance(entities, byQuery) + 1000;
+                  bank.write(stored);
+                  assertThat(balance(entities, byQuery)).as("without a lock").isNotEqualTo(stored);
+                  Runnable read =
+                      () ->
+                          lock.accept(
+                              () -> assertThat(balance(entities, byQuery)).isEqualTo(stored));
 
-                      if (hasView) {
-                        inView(entities.getEntityManagerFactory(), read);
-                      } else {
-                        read.run();
-                      }
-                    }
+                  if (hasView) {
+                    inView(entities.getEntityManagerFactory(), read);
+                  } else {
+                    read.run();
                   }
-                }));
+                }
+              }
+            }));
   }
 
   @Test
   void queryUnderALock_refreshesTheQueryCache() {
-    application.run(
-        context ->
-            withSharedManager(
-                context,
-                entities -> {
-                  Bank bank = context.getBean(Bank.class);
-                  balance(entities, /* byQuery= */ true);
-                  bank.write(7);
+    application.run(context ->
+        withSharedManager(
+            context,
+            entities -> {
+              Bank bank = context.getBean(Bank.class);
+              balance(entities, /* byQuery= */ true);
+              bank.write(7);
 
-                  bank.locked(() -> balance(entities, /* byQuery= */ true));
+              bank.locked(() -> balance(entities, /* byQuery= */ true));
 
-                  assertThat(balance(entities, /* byQuery= */ true)).isEqualTo(7);
-                }));
+              assertThat(balance(entities, /* byQuery= */ true)).isEqualTo(7);
+            }));
   }
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void readOfTheView_afterItsLastLock_usesTheCacheAgain(boolean byQuery) {
-    application.run(
-        context ->
-            withSharedManager(
-                context,
-                entities -> {
-                  Bank bank = context.getBean(Bank.class);
-                  LockClient locks = context.getBean(LockClient.class);
-                  balance(entities, byQuery);
-                  bank.write(7);
+    application.run(context ->
+        withSharedManager(
+            context,
+            entities -> {
+              Bank bank = context.getBean(Bank.class);
+              LockClient locks = context.getBean(LockClient.class);
+              balance(entities, byQuery);
+              bank.write(7);
 
-                  inView(
-                      entities.getEntityManagerFactory(),
-                      () -> {
-                        Lock outer = locks.multiLock(List.of("a", "b")).asLock();
-                        outer.lock();
-                        try {
-                          bank.locked(() -> {});
-                          assertThat(entities.getCacheRetrieveMode())
-                              .isEqualTo(CacheRetrieveMode.BYPASS);
-                        } finally {
-                          outer.unlock();
-                        }
-                        bank.locked(() -> {});
+              inView(
+                  entities.getEntityManagerFactory(),
+                  () -> {
+                    Lock outer = locks.multiLock(List.of("a", "b")).asLock();
+                    outer.lock();
+                    try {
+                      bank.locked(() -> {});
+                      assertThat(entities.getCacheRetrieveMode())
+                          .isEqualTo(CacheRetrieveMode.BYPASS);
+                    } finally {
+                      outer.unlock();
+                    }
+                    bank.locked(() -> {});
 
-                        assertThat(balance(entities, byQuery)).isEqualTo(100);
-                      });
-                }));
+                    assertThat(balance(entities, byQuery)).isEqualTo(100);
+                  });
+            }));
   }
 
   @Test
   void initializerOfTheApplication_stillRuns() {
-    application.run(
-        context ->
-            withSharedManager(
-                context,
-                entities ->
-                    context
-                        .getBean(Bank.class)
-                        .locked(
-                            () ->
-                                assertThat(entities.getProperties())
-                                    .containsEntry("initialized", true))));
+    application.run(context ->
+        withSharedManager(
+            context,
+            entities ->
+                context
+                    .getBean(Bank.class)
+                    .locked(() ->
+                        assertThat(entities.getProperties()).containsEntry("initialized", true))));
   }
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void olderHolder_afterTheNewerOneHasReadFromTheCache_commitsNothing(
       boolean byQuery, CapturedOutput output) {
-    application.run(
-        context -> {
-          Bank bank = context.getBean(Bank.class);
-          EntityManagerFactory jpa = context.getBean(EntityManagerFactory.class);
-          Runnable older =
-              () -> {
-                long seen = cachedBalance(jpa, byQuery);
-                bank.startNewer(() -> cachedBalance(jpa, byQuery)).join();
-                bank.write(seen + 10);
-              };
+    application.run(context -> {
+      Bank bank = context.getBean(Bank.class);
+      EntityManagerFactory jpa = context.getBean(EntityManagerFactory.class);
+      Runnable older =
+          () -> {
+            long seen = cachedBalance(jpa, byQuery);
+            bank.startNewer(() -> cachedBalance(jpa, byQuery)).join();
+            bank.write(seen + 10);
+          };
 
-          assertThatThrownBy(() -> bank.locked(older))
-              .isInstanceOf(StaleFencingTokenException.class);
+      assertThatThrownBy(() -> bank.locked(older)).isInstanceOf(StaleFencingTokenException.class);
 
-          assertThat(bank.read()).isEqualTo(100);
-          assertThat(output).doesNotContain("JPA has a second-level");
-        });
+      assertThat(bank.read()).isEqualTo(100);
+      assertThat(output).doesNotContain("JPA has a second-level");
+    });
   }
 
   @ParameterizedTest
   @CsvSource({"UPDATE account SET balance = 7, 7", "DELETE FROM account,"})
   void entityOfTheView_isComparedWithItsRowInsteadOfTheCache(String change, Long expected) {
-    application.run(
-        context -> {
-          EntityManagerFactory jpa = context.getBean(EntityManagerFactory.class);
-          try (EntityManager inView = jpa.createEntityManager()) {
-            TransactionSynchronizationManager.bindResource(jpa, new EntityManagerHolder(inView));
-            inView.find(Account.class, 1);
-            inView.unwrap(Session.class).doWork(jdbc -> jdbc.createStatement().execute(change));
+    application.run(context -> {
+      EntityManagerFactory jpa = context.getBean(EntityManagerFactory.class);
+      try (EntityManager inView = jpa.createEntityManager()) {
+        TransactionSynchronizationManager.bindResource(jpa, new EntityManagerHolder(inView));
+        inView.find(Account.class, 1);
+        inView.unwrap(Session.class).doWork(jdbc -> jdbc.createStatement().execute(change));
 
-            context
-                .getBean(Bank.class)
-                .locked(
-                    () -> {
-                      Account found =
-                          SharedEntityManagerCreator.createSharedEntityManager(jpa)
-                              .find(Account.class, 1);
-                      assertThat(found == null ? null : found.balance).isEqualTo(expected);
-                    });
-          } finally {
-            TransactionSynchronizationManager.unbindResource(jpa);
-            jpa.getCache().evictAll();
-          }
-        });
+        context
+            .getBean(Bank.class)
+            .locked(() -> {
+              Account found =
+                  SharedEntityManagerCreator.createSharedEntityManager(jpa).find(Account.class, 1);
+              assertThat(found == null ? null : found.balance).isEqualTo(expected);
+            });
+      } finally {
+        TransactionSynchronizationManager.unbindResource(jpa);
+        jpa.getCache().evictAll();
+      }
+    });
   }
 
   @Test
   void claim_usesTheConnectionThatTheThreadHas() {
-    withLocksInTransactions.run(
-        context -> {
-          Bank bank = context.getBean(Bank.class);
-          EntityManagerFactory jpa = context.getBean(EntityManagerFactory.class);
-          TransactionTemplate transaction =
-              new TransactionTemplate(context.getBean(PlatformTransactionManager.class));
-          Runnable add = () -> bank.write(bank.read() + 10);
+    withLocksInTransactions.run(context -> {
+      Bank bank = context.getBean(Bank.class);
+      EntityManagerFactory jpa = context.getBean(EntityManagerFactory.class);
+      TransactionTemplate transaction =
+          new TransactionTemplate(context.getBean(PlatformTransactionManager.class));
+      Runnable add = () -> bank.write(bank.read() + 10);
 
-          transaction.executeWithoutResult(status -> bank.locked(add));
-          try (EntityManager inView = jpa.createEntityManager()) {
-            TransactionSynchronizationManager.bindResource(jpa, new EntityManagerHolder(inView));
-            transaction.executeWithoutResult(status -> bank.read());
-            bank.locked(() -> transaction.executeWithoutResult(status -> add.run()));
-          } finally {
-            TransactionSynchronizationManager.unbindResource(jpa);
-          }
+      transaction.executeWithoutResult(status -> bank.locked(add));
+      try (EntityManager inView = jpa.createEntityManager()) {
+        TransactionSynchronizationManager.bindResource(jpa, new EntityManagerHolder(inView));
+        transaction.executeWithoutResult(status -> bank.read());
+        bank.locked(() -> transaction.executeWithoutResult(status -> add.run()));
+      } finally {
+        TransactionSynchronizationManager.unbindResource(jpa);
+      }
 
-          assertThat(bank.read()).isEqualTo(120);
-        });
+      assertThat(bank.read()).isEqualTo(120);
+    });
   }
 
   @Test
   void claim_inATransactionThatHasRead_waitsForAStatementAndIsReported(CapturedOutput output) {
-    withLocksInTransactions.run(
-        context -> {
-          Bank bank = context.getBean(Bank.class);
-          JdbcTemplate jdbc = new JdbcTemplate(context.getBean(DataSource.class));
+    withLocksInTransactions.run(context -> {
+      Bank bank = context.getBean(Bank.class);
+      JdbcTemplate jdbc = new JdbcTemplate(context.getBean(DataSource.class));
 
-          new TransactionTemplate(context.getBean(PlatformTransactionManager.class))
-              .executeWithoutResult(
-                  status -> {
-                    bank.read();
-                    bank.inTransaction(() -> {});
-                  });
+      new TransactionTemplate(context.getBean(PlatformTransactionManager.class))
+          .executeWithoutResult(status -> {
+            bank.read();
+            bank.inTransaction(() -> {});
+          });
 
-          assertThat(jdbc.queryForList("SELECT * FROM holdfast_fence")).isEmpty();
-          assertThat(output).contains("cache of JPA before its first statement is not protected");
-        });
+      assertThat(jdbc.queryForList("SELECT * FROM holdfast_fence")).isEmpty();
+      assertThat(output).contains("cache of JPA before its first statement is not protected");
+    });
   }
 }

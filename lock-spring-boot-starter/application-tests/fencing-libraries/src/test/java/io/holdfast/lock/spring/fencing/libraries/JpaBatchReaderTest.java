@@ -103,43 +103,40 @@ class JpaBatchReaderTest {
   @Test
   void repositoryReader_losesTheOtherUpdate() {
     assertThat(
-            balanceWith(
-                factory ->
-                    new RepositoryItemReaderBuilder<Payment>()
-                        .name("payments")
-                        .repository(
-                            new SimpleJpaRepository<Payment, Long>(
-                                Payment.class,
-                                SharedEntityManagerCreator.createSharedEntityManager(factory)))
-                        .methodName("findAll")
-                        .sort(Sort.by("id"))
-                        .build()))
+            balanceWith(factory ->
+                new RepositoryItemReaderBuilder<Payment>()
+                    .name("payments")
+                    .repository(
+                        new SimpleJpaRepository<Payment, Long>(
+                            Payment.class,
+                            SharedEntityManagerCreator.createSharedEntityManager(factory)))
+                    .methodName("findAll")
+                    .sort(Sort.by("id"))
+                    .build()))
         .isEqualTo(1);
   }
 
   @Test
   void pagingReader_keepsBothUpdates() {
     assertThat(
-            balanceWith(
-                factory ->
-                    new JpaPagingItemReaderBuilder<Payment>()
-                        .name("payments")
-                        .entityManagerFactory(factory)
-                        .queryString(QUERY)
-                        .build()))
+            balanceWith(factory ->
+                new JpaPagingItemReaderBuilder<Payment>()
+                    .name("payments")
+                    .entityManagerFactory(factory)
+                    .queryString(QUERY)
+                    .build()))
         .isEqualTo(11);
   }
 
   @Test
   void cursorReader_keepsBothUpdates() {
     assertThat(
-            balanceWith(
-                factory ->
-                    new JpaCursorItemReaderBuilder<Payment>()
-                        .name("payments")
-                        .entityManagerFactory(factory)
-                        .queryString(QUERY)
-                        .build()))
+            balanceWith(factory ->
+                new JpaCursorItemReaderBuilder<Payment>()
+                    .name("payments")
+                    .entityManagerFactory(factory)
+                    .queryString(QUERY)
+                    .build()))
         .isEqualTo(11);
   }
 
@@ -147,16 +144,15 @@ class JpaBatchReaderTest {
     AtomicInteger balance = new AtomicInteger();
     Bank.application()
         .withUserConfiguration(Database.class, Wallets.class)
-        .run(
-            context -> {
-              JdbcTemplate jdbc = new JdbcTemplate(context.getBean(DataSource.class));
-              jdbc.update("INSERT INTO wallet (id, balance) VALUES (1, 0)");
-              jdbc.update("INSERT INTO payment (id, wallet_id) VALUES (1, 1)");
+        .run(context -> {
+          JdbcTemplate jdbc = new JdbcTemplate(context.getBean(DataSource.class));
+          jdbc.update("INSERT INTO wallet (id, balance) VALUES (1, 0)");
+          jdbc.update("INSERT INTO payment (id, wallet_id) VALUES (1, 1)");
 
-              run(context, reader.apply(context.getBean(EntityManagerFactory.class)));
+          run(context, reader.apply(context.getBean(EntityManagerFactory.class)));
 
-              balance.set(jdbc.queryForObject("SELECT balance FROM wallet", Integer.class));
-            });
+          balance.set(jdbc.queryForObject("SELECT balance FROM wallet", Integer.class));
+        });
     return balance.get();
   }
 
@@ -168,13 +164,11 @@ class JpaBatchReaderTest {
             .<Payment, Payment>chunk(2)
             .transactionManager(context.getBean(JpaTransactionManager.class))
             .reader(reader)
-            .processor(
-                payment -> {
-                  CompletableFuture.runAsync(
-                          () -> wallets.add(1, 10), task -> new Thread(task).start())
-                      .join();
-                  return payment;
-                })
+            .processor(payment -> {
+              CompletableFuture.runAsync(() -> wallets.add(1, 10), task -> new Thread(task).start())
+                  .join();
+              return payment;
+            })
             .writer(chunk -> chunk.forEach(payment -> wallets.add(payment.wallet.id, 1)))
             .build();
     JobParameters none = new JobParameters();

@@ -106,17 +106,16 @@ class ShardingSphereIT {
 
     Bank.application()
         .withBean(DataSource.class, () -> sharded)
-        .run(
-            context -> {
-              Bank bank = context.getBean(Bank.class);
+        .run(context -> {
+          Bank bank = context.getBean(Bank.class);
 
-              bank.withItems(List.of(1, 2), () -> bank.write(bank.read() + 10));
-              assertThatThrownBy(() -> bank.locked(bank::addTooLate))
-                  .isInstanceOf(StaleFencingTokenException.class);
+          bank.withItems(List.of(1, 2), () -> bank.write(bank.read() + 10));
+          assertThatThrownBy(() -> bank.locked(bank::addTooLate))
+              .isInstanceOf(StaleFencingTokenException.class);
 
-              assertThat(bank.read()).isEqualTo(111);
-              assertThat(output).contains("Bank.locked is fenced, but uses ShardingSphere");
-            });
+          assertThat(bank.read()).isEqualTo(111);
+          assertThat(output).contains("Bank.locked is fenced, but uses ShardingSphere");
+        });
   }
 
   /** ShardingSphere sends a query to the replica unless it recognizes the locking clause. */

@@ -57,39 +57,37 @@ class SpringBatchTest {
 
   @Test
   void sharedCursor_outlastsEachChunk() {
-    application.run(
-        context -> {
-          JdbcCursorItemReader<Integer> reader =
-              new JdbcCursorItemReader<>(
-                  context.getBean(DataSource.class),
-                  "SELECT * FROM SYSTEM_RANGE(1, 3)",
-                  (row, index) -> row.getInt(1));
-          reader.setUseSharedExtendedConnection(true);
-          List<Integer> written = new ArrayList<>();
+    application.run(context -> {
+      JdbcCursorItemReader<Integer> reader =
+          new JdbcCursorItemReader<>(
+              context.getBean(DataSource.class),
+              "SELECT * FROM SYSTEM_RANGE(1, 3)",
+              (row, index) -> row.getInt(1));
+      reader.setUseSharedExtendedConnection(true);
+      List<Integer> written = new ArrayList<>();
 
-          run(context.getBean(PlatformTransactionManager.class), reader, written::add);
+      run(context.getBean(PlatformTransactionManager.class), reader, written::add);
 
-          assertThat(written).containsExactly(1, 2, 3);
-        });
+      assertThat(written).containsExactly(1, 2, 3);
+    });
   }
 
   @Test
   void writer_callsAFencedMethodWithItsOwnTransactionForEachItem() {
-    application.run(
-        context -> {
-          Bank bank = context.getBean(Bank.class);
+    application.run(context -> {
+      Bank bank = context.getBean(Bank.class);
 
-          run(
-              context.getBean(PlatformTransactionManager.class),
-              new ListItemReader<>(List.of(1, 2, 3)),
-              item -> {
-                bank.read(); // In the transaction of the chunk.
-                bank.inOwnTransaction(item, () -> bank.write(bank.read() + item));
-                bank.read();
-              });
+      run(
+          context.getBean(PlatformTransactionManager.class),
+          new ListItemReader<>(List.of(1, 2, 3)),
+          item -> {
+            bank.read(); // In the transaction of the chunk.
+            bank.inOwnTransaction(item, () -> bank.write(bank.read() + item));
+            bank.read();
+          });
 
-          assertThat(bank.read()).isEqualTo(106);
-        });
+      assertThat(bank.read()).isEqualTo(106);
+    });
   }
 
   /** Runs a job with chunks of two items. */

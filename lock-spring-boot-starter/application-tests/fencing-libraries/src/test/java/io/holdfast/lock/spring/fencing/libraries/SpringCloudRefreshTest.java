@@ -59,30 +59,28 @@ class SpringCloudRefreshTest {
   void dataSource_afterARefresh_worksAndIsFenced(Class<?> database) {
     application
         .withUserConfiguration(database)
-        .run(
-            context -> {
-              Bank bank = context.getBean(Bank.class);
+        .run(context -> {
+          Bank bank = context.getBean(Bank.class);
 
-              context.publishEvent(new EnvironmentChangeEvent(Set.of("unrelated")));
+          context.publishEvent(new EnvironmentChangeEvent(Set.of("unrelated")));
 
-              assertThatThrownBy(() -> bank.locked(bank::addTooLate))
-                  .isInstanceOf(StaleFencingTokenException.class);
-              assertThat(bank.read()).isEqualTo(101);
-            });
+          assertThatThrownBy(() -> bank.locked(bank::addTooLate))
+              .isInstanceOf(StaleFencingTokenException.class);
+          assertThat(bank.read()).isEqualTo(101);
+        });
   }
 
   @Test
   void dataSource_afterARefresh_hasTheNewProperties() {
     application
         .withUserConfiguration(WithoutPool.class)
-        .run(
-            context -> {
-              TestPropertyValues.of("app.db.url=jdbc:h2:mem:other").applyTo(context);
+        .run(context -> {
+          TestPropertyValues.of("app.db.url=jdbc:h2:mem:other").applyTo(context);
 
-              context.publishEvent(new EnvironmentChangeEvent(Set.of("app.db.url")));
+          context.publishEvent(new EnvironmentChangeEvent(Set.of("app.db.url")));
 
-              assertThat(context.getBean(DriverManagerDataSource.class).getUrl())
-                  .isEqualTo("jdbc:h2:mem:other");
-            });
+          assertThat(context.getBean(DriverManagerDataSource.class).getUrl())
+              .isEqualTo("jdbc:h2:mem:other");
+        });
   }
 }
