@@ -35,6 +35,7 @@ final class OverlapDetector {
   }
 
   /** Called before a worker releases the lock. */
+  @SuppressWarnings("ReferenceEquality") // It has to be the same instance.
   void releasing(Lease lease) {
     lock.lock();
     try {

@@ -44,6 +44,7 @@ final class Actions {
    * Sets a timer for its current time. The first one needs no object, and precedes the other
    * actions.
    */
+  @SuppressWarnings("ReferenceEquality") // It has to be the same instance.
   void update(TimerQueue.Timer changed) {
     if (timer == null) {
       timer = changed;

@@ -227,6 +227,7 @@ final class AdjustableSchedule extends VerificationSchedule {
   }
 
   /** Completes a change that has taken effect. One that was replaced ends with its successor. */
+  @SuppressWarnings("ReferenceEquality") // It has to be the same instance.
   private void replaceTimes(@Nullable LeaseTimes next, Actions after) {
     CompletableFuture<Boolean> change = pendingChange();
     times = next;

@@ -192,6 +192,7 @@ final class ProbeRequest extends GroupRequest {
     return leases.size() < probes.size() ? probes.get(leases.size()).result() : null;
   }
 
+  @SuppressWarnings("ReferenceEquality") // It has to be the same instance.
   private void fail(List<LeaseHandle> granted, Outcome how) {
     int position = Math.min(granted.size(), names.size() - 1);
     List<Acquisition> others = probes.subList(granted.size(), probes.size());

@@ -145,6 +145,7 @@ public final class CallbackExecutor implements Executor {
   }
 
   /** Adds a worker if no task was started since the last check. */
+  @SuppressWarnings("ReferenceEquality") // It has to be the same instance.
   private void check() {
 
     Runnable next = queue.peek();

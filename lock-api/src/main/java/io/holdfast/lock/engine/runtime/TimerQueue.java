@@ -374,6 +374,7 @@ public final class TimerQueue implements TimeSource {
       recent[slotOf(timer)] = timer;
     }
 
+    @SuppressWarnings("ReferenceEquality") // It has to be the same instance.
     void remove(Timer timer) {
       Timer previous = timer.previous;
       Timer next = timer.next;

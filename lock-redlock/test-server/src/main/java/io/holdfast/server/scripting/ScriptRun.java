@@ -219,6 +219,7 @@ final class ScriptRun {
   }
 
   /** Returns whether INFO has already counted the error when the command failed. */
+  @SuppressWarnings("ReferenceEquality") // The constant is a marker.
   static boolean isCounted(@Nullable Object error) {
     return error instanceof LuaTable table && table.get(ReplyToLua.COUNTED) == Boolean.TRUE;
   }

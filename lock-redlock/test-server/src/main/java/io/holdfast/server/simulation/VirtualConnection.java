@@ -132,6 +132,7 @@ final class VirtualConnection {
     }
   }
 
+  @SuppressWarnings("ReferenceEquality") // The constant is a marker.
   private void deliver(End to) {
     for (byte[] bytes = to.arrived.poll(); bytes != null; bytes = to.arrived.poll()) {
       if (bytes == FINISHED) {

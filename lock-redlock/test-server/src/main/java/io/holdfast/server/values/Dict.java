@@ -234,6 +234,7 @@ public final class Dict<N extends Dict.Node<N>> implements Iterable<N> {
    * @param visitor must not change the table
    * @return the cursor of the next call, or zero if all buckets were visited
    */
+  @SuppressWarnings("ReferenceEquality") // It has to be the same instance.
   public long scan(long cursor, Consumer<? super N> visitor) {
     @Nullable N[] small = table;
     @Nullable N[] large = table;

@@ -90,6 +90,7 @@ final class RandomArguments {
   }
 
   /** Prepares arguments for the given command. */
+  @SuppressWarnings("ReferenceEquality") // The constant is a marker.
   void begin(String command, String group) {
     this.command = command;
     this.group = group;

@@ -68,6 +68,7 @@ final class ImmediateCacheWrites implements BeanFactoryPostProcessor {
       this.beans = beans;
     }
 
+    @SuppressWarnings("ReferenceEquality") // A proxy equals only itself.
     @Override
     public @Nullable Object invoke(Object proxy, Method method, Object[] arguments) {
       return switch (method.getName()) {
@@ -142,6 +143,7 @@ final class ImmediateCacheWrites implements BeanFactoryPostProcessor {
       return Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, this);
     }
 
+    @SuppressWarnings("ReferenceEquality") // A proxy equals only itself.
     @Override
     public @Nullable Object invoke(Object proxy, Method method, Object[] arguments) {
       if (method.getName().equals("equals")) {

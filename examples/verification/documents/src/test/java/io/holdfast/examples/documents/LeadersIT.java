@@ -217,6 +217,7 @@ class LeadersIT {
   @AutoConfigureInMemoryLocks
   static class InMemory {}
 
+  @SuppressWarnings("ReferenceEquality") // It has to be the same instance.
   @Test
   void testOfALeader_passesForThePollingLoop() {
     new ApplicationContextRunner()

@@ -275,6 +275,7 @@ class ReferenceIT {
     assertThat(ready.await(PATIENCE)).isTrue();
   }
 
+  @SuppressWarnings("ReferenceEquality") // It has to be the same instance.
   @ParameterizedTest
   @EnumSource(names = {"STOP", "STOP_BY_HOOK", "CRASH"})
   void latch_keepsTheCountOfAPartyThatEnds(Event event) {
@@ -410,6 +411,7 @@ class ReferenceIT {
   }
 
   /** The two transfers share only the lock that is acquired last. */
+  @SuppressWarnings("ReferenceEquality") // It has to be the same instance.
   @Test
   void transfer_commitsBesideAnotherHolderOnlyAfterAnUnnoticedLoss() {
     instances.assertOutcomes(
@@ -428,6 +430,7 @@ class ReferenceIT {
         """);
   }
 
+  @SuppressWarnings("ReferenceEquality") // It has to be the same instance.
   @Test
   void transfer_withBothAccountsInOneKey_locksNeither() {
     instances.assertOutcome(

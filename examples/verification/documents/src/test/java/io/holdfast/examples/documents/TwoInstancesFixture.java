@@ -549,6 +549,7 @@ public final class TwoInstancesFixture implements AutoCloseable {
     return lease.isPresent();
   }
 
+  @SuppressWarnings("ReferenceEquality") // It has to be the same instance.
   private String overtaken(Call call, ApplicationContext holder, ApplicationContext other) {
     double earlierLosses = losses(holder);
     duringNextWork(() -> {

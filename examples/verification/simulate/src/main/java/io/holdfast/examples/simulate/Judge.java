@@ -208,6 +208,7 @@ final class Judge {
   }
 
   /** Called when a write arrives at the protected resource, which checks only fencing tokens. */
+  @SuppressWarnings("ReferenceEquality") // It has to be the same instance.
   void written(Grant grant) {
     if (!grant.want().kind().isExclusive()) {
       return; // Holders of shared locks only read.

@@ -121,6 +121,7 @@ final class Worker {
     return waitLimit.taken();
   }
 
+  @SuppressWarnings("ReferenceEquality") // It has to be the same instance.
   boolean uses(LockClient client) {
     return client == locks && !closed;
   }

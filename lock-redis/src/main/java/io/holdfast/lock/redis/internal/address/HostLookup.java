@@ -129,6 +129,7 @@ public final class HostLookup implements RedisConnectionStateListener, AutoClose
   }
 
   /** Leaves nothing in the client, which may be the caller's and live on. */
+  @SuppressWarnings("ReferenceEquality") // It has to be the same instance.
   @Override
   public void close() {
     client.removeListener(this);

@@ -162,6 +162,7 @@ public final class Reconnector<C extends Reconnector.Connection> {
    * Starts to replace the connection, unless another one is already in use. Returns whether this
    * call started the search.
    */
+  @SuppressWarnings("ReferenceEquality") // It has to be the same instance.
   public boolean replace(C connection, Reason reason) {
     Search begun = null;
     Retired retired = null;
@@ -192,6 +193,7 @@ public final class Reconnector<C extends Reconnector.Connection> {
   }
 
   /** Notes that a reply is overdue. Called while holding the lock. */
+  @SuppressWarnings("ReferenceEquality") // It has to be the same instance.
   private boolean hasStayedSilent(C connection) {
     long now = time.nanoTime();
     if (silent != connection || connection.hasAnsweredSince(silentSince)) {

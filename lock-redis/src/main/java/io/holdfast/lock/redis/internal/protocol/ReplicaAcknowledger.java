@@ -110,6 +110,7 @@ public final class ReplicaAcknowledger implements AutoCloseable {
     return masters.of(key).thenCompose(master -> queueOf(master).check());
   }
 
+  @SuppressWarnings("ReferenceEquality") // It has to be the same instance.
   private MasterQueue queueOf(ScriptExecutor master) {
     return queues.compute(
         master.address(),

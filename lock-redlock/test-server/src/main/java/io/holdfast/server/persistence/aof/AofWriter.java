@@ -88,6 +88,7 @@ final class AofWriter {
   }
 
   /** Syncs everything written so far, and calls back when that is done. */
+  @SuppressWarnings("ReferenceEquality") // It has to be the same instance.
   void whenDurable(Consumer<@Nullable IOException> done) {
     DiskFile now = file;
     if (now == null) {
@@ -230,6 +231,7 @@ final class AofWriter {
     }
   }
 
+  @SuppressWarnings("ReferenceEquality") // It has to be the same instance.
   private void syncBehind(DiskFile target) {
     long size = target.size();
     long upTo = writtenUpTo;

@@ -18,6 +18,7 @@ final class Loops {
       this.body = body;
     }
 
+    @SuppressWarnings("ReferenceEquality") // The constant is a marker.
     @Override
     @Nullable Object run(Frame frame) {
       frame.at = this; // The position is needed if the hook ends the script.
@@ -43,6 +44,7 @@ final class Loops {
       this.condition = condition;
     }
 
+    @SuppressWarnings("ReferenceEquality") // The constant is a marker.
     @Override
     @Nullable Object run(Frame frame) {
       frame.at = this;
@@ -77,6 +79,7 @@ final class Loops {
       this.body = body;
     }
 
+    @SuppressWarnings("ReferenceEquality") // The constant is a marker.
     @Override
     @Nullable Object run(Frame frame) {
       Object first = start.value(frame);
@@ -130,6 +133,7 @@ final class Loops {
       return CALLEE;
     }
 
+    @SuppressWarnings("ReferenceEquality") // The constant is a marker.
     @Override
     @Nullable Object run(Frame frame) {
       Object[] given = ExpressionList.values(values, isOpen, frame, 0);

@@ -224,6 +224,7 @@ public final class LuaRuntime implements AutoCloseable {
    *
    * @param weight how deep its nodes nest
    */
+  @SuppressWarnings("ReferenceEquality") // The constant is a marker.
   boolean needsDeeperStack(int weight) {
     return stackBudget < weight && !isDeep && stacks != StackProvider.NONE;
   }

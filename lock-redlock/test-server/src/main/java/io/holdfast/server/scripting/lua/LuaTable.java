@@ -323,6 +323,7 @@ public final class LuaTable {
     return index > 0 && index <= array.length;
   }
 
+  @SuppressWarnings("ReferenceEquality") // It has to be the same instance.
   private int find(Bytes key, int hash) {
     int mask = chain.length - 1;
     if (mask < 0) {
@@ -339,6 +340,7 @@ public final class LuaTable {
     return NOWHERE;
   }
 
+  @SuppressWarnings("ReferenceEquality") // It has to be the same instance.
   private int find(Object key) {
     if (key instanceof Bytes text) {
       return find(text, StringHash.of(text));

@@ -82,6 +82,7 @@ final class Values {
   }
 
   /** Compares two values without metamethods. */
+  @SuppressWarnings("ReferenceEquality") // It has to be the same instance.
   static boolean rawEquals(@Nullable Object left, @Nullable Object right) {
     if (left == right) {
       return !(left instanceof Double number) || !number.isNaN();

@@ -124,6 +124,7 @@ public final class ApplicationRedis
    *
    * @param used the factory that locks use; null if they use Spring Boot's connection details
    */
+  @SuppressWarnings("ReferenceEquality") // It has to be the same instance.
   public void warnOfRefreshScope(@Nullable LettuceConnectionFactory used) {
     List<String> scoped =
         Stream.of(requireBeans().getBeanNamesForType(RedisConnectionFactory.class, true, false))
@@ -217,6 +218,7 @@ public final class ApplicationRedis
     }
   }
 
+  @SuppressWarnings("ReferenceEquality") // It has to be the same instance.
   private @Nullable LettuceConnectionFactory originalOf(@Nullable RedisConnectionFactory factory) {
     return originals.entrySet().stream()
         .filter(original -> requireBeans().getSingleton(original.getKey()) == factory)

@@ -74,6 +74,7 @@ public final class SslBundleConverter {
    * The factory reads the bundle only once. Its options, which the application may have customized,
    * stay as they are until the first reload.
    */
+  @SuppressWarnings("ReferenceEquality") // It has to be the same instance.
   public static UnaryOperator<SslOptions> reloadsOfFactory(
       ConfigurableListableBeanFactory beans, Environment environment) {
     String name =

@@ -149,6 +149,7 @@ public final class Claims {
    *
    * @param isEarly whether the transaction goes on; then {@link #onEnd} must follow
    */
+  @SuppressWarnings("ReferenceEquality") // It has to be the same instance.
   void compare(Connection connection, List<Lease> leases, boolean isEarly) throws SQLException {
     if (leases.isEmpty()) {
       return;
@@ -279,6 +280,7 @@ public final class Claims {
    * source that chooses by {@code setReadOnly}, or hides its pools, seems to have only one. Its
    * connection then has another URL than at the start.
    */
+  @SuppressWarnings("ReferenceEquality") // It has to be the same instance.
   private static boolean isPoolOf(Connection replica, DataSource ownPool, Database database)
       throws SQLException {
     return poolOf(database.source()) == ownPool

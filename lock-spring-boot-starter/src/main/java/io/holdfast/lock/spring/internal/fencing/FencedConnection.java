@@ -202,6 +202,7 @@ public final class FencedConnection {
           });
     }
 
+    @SuppressWarnings("ReferenceEquality") // A proxy equals only itself.
     @Override
     public final @Nullable Object invoke(
         Object self, Method method, @Nullable Object @Nullable [] arguments) throws SQLException {
@@ -227,6 +228,7 @@ public final class FencedConnection {
       return call.on(delegate);
     }
 
+    @SuppressWarnings("ReferenceEquality") // It has to be the same instance.
     private @Nullable Object unwrap(Invocation call, Class<?> type) throws SQLException {
       if (type == WrappedConnection.class) {
         return new WrappedConnection(target);
@@ -254,6 +256,7 @@ public final class FencedConnection {
       return call.on(delegate);
     }
 
+    @SuppressWarnings("ReferenceEquality") // It has to be the same instance.
     private @Nullable Object proxyOf(Object unwrapped) throws SQLException {
       if (unwrapped != lastUnwrapped) {
         lastProxy = of(unwrapped).withDriverClass();
@@ -422,6 +425,7 @@ public final class FencedConnection {
       return null;
     }
 
+    @SuppressWarnings("ReferenceEquality") // It has to be the same instance.
     private Object statement(Invocation create) throws SQLException {
       @Nullable Object[] arguments = create.arguments();
       boolean isUpdatable =
@@ -573,6 +577,7 @@ public final class FencedConnection {
     }
 
     /** Code uses the metadata to get below a wrapper that unwraps to itself, such as a lazy one. */
+    @SuppressWarnings("ReferenceEquality") // It has to be the same instance.
     private Object connectionOfMetadata(Invocation call) throws SQLException {
       Object found = Objects.requireNonNull(call.on(delegate));
       return found == target ? connectionFor(call) : new ConnectionHandler(found).resultOf(call);

@@ -160,6 +160,7 @@ final class FencedSession {
     this.late = new LateClaims(connection, claims);
   }
 
+  @SuppressWarnings("ReferenceEquality") // It has to be the same instance.
   boolean isOf(Connection other) {
     return connection == other;
   }

@@ -168,6 +168,7 @@ final class LateClaims {
   }
 
   /** Returns the leases whose rows are locked by late claims of the holder's other connections. */
+  @SuppressWarnings("ReferenceEquality") // It has to be the same instance.
   List<Lease> lockedElsewhere(List<Lease> leases) throws SQLException {
     List<Lease> candidates = leases.stream().filter(claims::hasUncommitted).toList();
     if (candidates.isEmpty()) {

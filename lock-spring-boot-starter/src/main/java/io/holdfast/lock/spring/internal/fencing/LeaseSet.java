@@ -29,6 +29,7 @@ final class LeaseSet {
   }
 
   /** Returns the other leases that have the name of this lease. */
+  @SuppressWarnings("ReferenceEquality") // It has to be the same instance.
   List<Lease> othersOfName(Lease lease) {
     return byName.getOrDefault(lease.lockName(), List.of()).stream()
         .filter(other -> other != lease)

@@ -80,6 +80,7 @@ final class LoadedEntities implements TransactionRecord.Part {
    * Called before a fenced call within another. Returns the name of an entity that was unprotected
    * before the outermost call, and has not been detached since; or null.
    */
+  @SuppressWarnings("ReferenceEquality") // It has to be the same instance.
   @Nullable String beforeNestedCall(DataSource source) {
     if (watch != null && watch.source() == source) {
       Set<Object> keys = unprotected.isEmpty() ? null : keysOf(watch.session());

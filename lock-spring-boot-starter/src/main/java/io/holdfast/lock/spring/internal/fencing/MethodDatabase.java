@@ -93,6 +93,7 @@ record MethodDatabase(@Nullable DataSource source, Participation participation) 
   }
 
   /** Claims a database of which the named library has a cache, or warns that it cannot. */
+  @SuppressWarnings("ReferenceEquality") // It has to be the same instance.
   void claimAhead(DataSource cached, Caller caller, String library) {
     try {
       String obstacle =

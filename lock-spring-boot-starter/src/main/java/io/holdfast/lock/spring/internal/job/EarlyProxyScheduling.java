@@ -50,6 +50,7 @@ public final class EarlyProxyScheduling implements MergedBeanDefinitionPostProce
     return early;
   }
 
+  @SuppressWarnings("ReferenceEquality") // It has to be the same instance.
   private static boolean isProxyOf(Object proxy, Object bean) {
     Object target = AopProxyUtils.getSingletonTarget(proxy);
     return target != null && (target == bean || isProxyOf(target, bean));
@@ -62,6 +63,7 @@ public final class EarlyProxyScheduling implements MergedBeanDefinitionPostProce
     public void postProcessMergedBeanDefinition(
         RootBeanDefinition definition, Class<?> type, String name) {}
 
+    @SuppressWarnings("ReferenceEquality") // It has to be the same instance.
     @Override
     public Object postProcessAfterInitialization(Object bean, String name) {
       Object original = scheduling.replaced.remove(name);

@@ -62,6 +62,7 @@ final class BatchFetches {
   }
 
   /** Asks Hibernate's queue, because a search for each batch would take quadratic time. */
+  @SuppressWarnings("ReferenceEquality") // It has to be the same instance.
   void beforeInitialization(PersistentCollection<?> collection) {
     CollectionEntry entry = context.getCollectionEntry(collection);
     CollectionPersister role = entry == null ? null : entry.getLoadedPersister();

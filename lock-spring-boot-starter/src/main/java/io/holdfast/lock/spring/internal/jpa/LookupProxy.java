@@ -56,6 +56,7 @@ record LookupProxy(SessionWatch watch, Object target) implements InvocationHandl
     return Proxy.newProxyInstance(loader, interfaces, new LookupProxy(watch, target));
   }
 
+  @SuppressWarnings("ReferenceEquality") // It has to be the same instance.
   @Override
   public @Nullable Object invoke(Object proxy, Method method, Object[] arguments) throws Throwable {
     if (ReflectionUtils.isEqualsMethod(method)) {

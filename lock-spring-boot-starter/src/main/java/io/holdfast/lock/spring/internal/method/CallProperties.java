@@ -32,6 +32,7 @@ final class CallProperties implements PropertyAccessor {
     return null;
   }
 
+  @SuppressWarnings("ReferenceEquality") // It has to be the same instance.
   @Override
   public boolean canRead(EvaluationContext context, @Nullable Object target, String name) {
     return target == context.getRootObject().getValue() && PROPERTIES.containsKey(name);

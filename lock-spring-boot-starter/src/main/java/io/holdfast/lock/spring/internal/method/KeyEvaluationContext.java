@@ -62,6 +62,7 @@ final class KeyEvaluationContext extends StandardEvaluationContext {
   }
 
   /** Returns whether the value is the result of {@link #arguments()}. */
+  @SuppressWarnings("ReferenceEquality") // It has to be the same instance.
   boolean isAllArguments(@Nullable Object value) {
     return value != null && value == allArguments;
   }

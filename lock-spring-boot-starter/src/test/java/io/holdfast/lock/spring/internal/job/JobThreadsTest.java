@@ -32,6 +32,7 @@ class JobThreadsTest {
     threads.close();
   }
 
+  @SuppressWarnings("ReferenceEquality") // It has to be the same instance.
   @Test
   void evaluationsThatHang_takeTwoThreads() {
     assertThat(Thread.getAllStackTraces().keySet())

@@ -142,6 +142,7 @@ abstract class OutboxContract {
   }
 
   /** The lease lasts an hour, so the other instance continues only if the lock is released. */
+  @SuppressWarnings("ReferenceEquality") // It has to be the same instance.
   @Test
   void shutdown_withABacklog_endsAfterOneShortRunAndSendsNothingTwice() {
     instances =

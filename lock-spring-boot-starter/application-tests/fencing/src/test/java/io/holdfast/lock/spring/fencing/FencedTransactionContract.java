@@ -824,6 +824,7 @@ abstract class FencedTransactionContract {
     assertThat(books.entries()).containsExactly("newer");
   }
 
+  @SuppressWarnings("ReferenceEquality") // The constant is a marker.
   @Test
   void unwrap_twice_returnsTheSameObject() {
     ConnectionCallback<Boolean> isSame =
