@@ -154,7 +154,8 @@ public abstract class ReservationContract extends ContractKit {
   @Test
   void doubleClicks_allReserve_andExactlyOneResumes() throws Exception {
     List<DistributedLock> instances = List.of(seats(), seats());
-    List<DistributedLock> clicks = Stream.concat(instances.stream(), instances.stream()).toList();
+    List<DistributedLock> clicks =
+        Stream.generate(() -> instances).limit(2).flatMap(List::stream).toList();
 
     for (int round = 0; round < 5; round++) {
       assertThat(onThreads(clicks, seats -> () -> seats.tryReserve(ANN, TIME))).containsOnly(true);

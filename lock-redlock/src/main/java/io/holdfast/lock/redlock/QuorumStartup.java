@@ -164,7 +164,7 @@ final class QuorumStartup {
   /** Waits until that many of the stages have ended. Returns false after the timeout. */
   private boolean await(List<? extends CompletionStage<?>> stages, int count, Duration timeout) {
     CompletableFuture<Boolean> isReached = new CompletableFuture<>();
-    var unused = cancelled.thenRun(() -> isReached.cancel(false));
+    var _ = cancelled.thenRun(() -> isReached.cancel(false));
     whenEnded(stages, count, () -> isReached.complete(true));
     TimeSource.Cancellable timer =
         context.timeouts().schedule(timeout, () -> isReached.complete(false));

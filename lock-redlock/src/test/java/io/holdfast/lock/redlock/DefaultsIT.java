@@ -123,7 +123,7 @@ class DefaultsIT {
       throws IOException {
     InetAddress loopback = InetAddress.getLoopbackAddress();
     ServerSocket proxy = closedLater(new ServerSocket(0, 50, loopback));
-    Future<?> unused =
+    Future<?> _ =
         threads.submit(() -> {
           for (int number = 1; true; number++) {
             Socket client = proxy.accept();

@@ -122,7 +122,7 @@ class MovingContractIT {
 
     private final Move move;
 
-    InMove(int previousServers, int currentServers, State first, State second) {
+    private InMove(int previousServers, int currentServers, State first, State second) {
       this.move = closedAfterAll(new Move(previousServers, currentServers, first, second));
     }
 
@@ -168,7 +168,7 @@ class MovingContractIT {
   /** All clients wait in the queue of the previous side, so the order of waiters holds. */
   abstract static class WithoutNewClients extends InMove {
 
-    WithoutNewClients(int previousServers, int currentServers, State first, State second) {
+    private WithoutNewClients(int previousServers, int currentServers, State first, State second) {
       super(previousServers, currentServers, first, second);
     }
 
@@ -195,7 +195,7 @@ class MovingContractIT {
    */
   abstract static class WithNewClients extends InMove {
 
-    WithNewClients(int previousServers, int currentServers, State first, State second) {
+    private WithNewClients(int previousServers, int currentServers, State first, State second) {
       super(previousServers, currentServers, first, second);
     }
 

@@ -72,7 +72,7 @@ class QuorumFormatTest extends SharedLocksFixture {
 
   @Test
   void election_isTheMutexOfItsName() {
-    var unused = masters.locks(client).election("x").campaign(term -> {});
+    var _ = masters.locks(client).election("x").campaign(term -> {});
     masters.time.advance(SOON);
 
     assertThat(strings(0, "KEYS", "*")).containsOnly("holdfast:{x}", "holdfast:fence");

@@ -119,7 +119,7 @@ class VotePatternsTest {
   @ParameterizedTest
   @MethodSource("patterns")
   void release_leavesNoLockAfterLateReplies(String pattern) {
-    CompletableFuture<AcquireReply> unused = acquire(pattern);
+    var _ = acquire(pattern);
 
     client.backend().release(key);
     masters.time.advance(Duration.ofMillis(60));
@@ -132,7 +132,7 @@ class VotePatternsTest {
   @ParameterizedTest
   @MethodSource("patternsWithARefusal")
   void acquire_neverChangesLocksOfOtherClients(String pattern) {
-    CompletableFuture<AcquireReply> unused = acquire(pattern);
+    var _ = acquire(pattern);
     deliverLateReplies();
 
     for (int node = 0; node < 5; node++) {

@@ -9,6 +9,7 @@ import java.util.Objects;
 /** Renders the results as a self-contained HTML page. */
 final class Page {
 
+  @SuppressWarnings("InlineFormatString") // The template is too long to stand in its method.
   private static final String BEFORE =
       """
       <!doctype html>

@@ -110,6 +110,7 @@ final class Timeline {
     add("<text class=\"%s\" x=\"%.1f\" y=\"%d\">%s</text>", look, x(at), y, words);
   }
 
+  @SuppressWarnings("AnnotateFormatMethod") // The examples do not depend on that annotation.
   private void add(String format, Object... values) {
     svg.append(String.format(Locale.ROOT, format, values)).append('\n');
   }

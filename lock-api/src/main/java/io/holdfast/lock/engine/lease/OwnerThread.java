@@ -29,7 +29,7 @@ public final class OwnerThread {
    * with four billion others between them would have the same one.
    */
   public static int idOf(@Nullable Thread thread) {
-    return thread == null ? NONE : (int) thread.getId();
+    return thread == null ? NONE : (int) thread.threadId();
   }
 
   /** Interrupts the thread, unless that has been done. */

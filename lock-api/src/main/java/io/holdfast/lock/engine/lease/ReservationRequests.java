@@ -145,7 +145,7 @@ public final class ReservationRequests {
               result.completeExceptionally(
                   BackendException.transientFailure("the lock client was closed", null));
       locks.multiLockCalls.add(onClose);
-      var unused = result.whenComplete((reply, thrown) -> locks.multiLockCalls.remove(onClose));
+      var _ = result.whenComplete((reply, thrown) -> locks.multiLockCalls.remove(onClose));
       if (engine.closed) {
         onClose.accept(new Outcome.Closed());
       }

@@ -60,7 +60,7 @@ final class CandidateMonitor {
       LOG.warn("Could not register the gauge of election '{}'", election, e);
     }
     leaders.monitors.add(monitor);
-    end.whenComplete((unused, failure) -> {
+    end.whenComplete((_, failure) -> {
       leaders.monitors.remove(monitor);
       monitor.removed.complete(null);
     });

@@ -66,7 +66,7 @@ public final class Startup {
 
   /** Runs an action when the start has ended, or now if it has. */
   public void whenEnded(Runnable action) {
-    var unused = outcome.thenRun(action);
+    var _ = outcome.thenRun(action);
   }
 
   /** Waits until the start has ended, or the thread is interrupted. Keeps the interrupt status. */

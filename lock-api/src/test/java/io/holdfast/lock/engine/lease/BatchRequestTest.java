@@ -34,8 +34,6 @@ class BatchRequestTest {
       LockOptions.builder().leaseTime(Duration.ofHours(1)).waitTime(Duration.ZERO).build();
   private static final LockOptions RETRYING =
       ONE_ATTEMPT.toBuilder().retryTime(Duration.ofSeconds(10)).build();
-  private static final BackendException NO_REPLY =
-      BackendException.transientFailure("no reply", null);
 
   private static final GrantListener NOT_QUEUED =
       new GrantListener() {
@@ -83,7 +81,7 @@ class BatchRequestTest {
 
     void runAndLoseReply() {
       run();
-      reply.completeExceptionally(NO_REPLY);
+      reply.completeExceptionally(noReply());
     }
   }
 
@@ -98,6 +96,10 @@ class BatchRequestTest {
       }
       default -> method.invoke(fixture.backend, arguments);
     };
+  }
+
+  private static BackendException noReply() {
+    return BackendException.transientFailure("no reply", null);
   }
 
   private CompletableFuture<Lease> call(LockOptions options) {
@@ -135,7 +137,7 @@ class BatchRequestTest {
   void failureWithoutEffect_sendsNoRelease() {
     CompletableFuture<Lease> call = call(ONE_ATTEMPT);
 
-    sent.remove().reply.completeExceptionally(NO_REPLY.withoutEffect());
+    sent.remove().reply.completeExceptionally(noReply().withoutEffect());
 
     assertThat(failureOf(call)).isInstanceOf(LockUnavailableException.class);
     assertThat(fixture.backend.requests()).isZero();

@@ -93,7 +93,7 @@ class LeakDetectorTest {
     assertThat(lease.acquiredAt()).doesNotContain("unknown place");
   }
 
-  private interface BlockingCall {
+  interface BlockingCall {
     Lease acquire(DistributedLock lock) throws InterruptedException;
   }
 

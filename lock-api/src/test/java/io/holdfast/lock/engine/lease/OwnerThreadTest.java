@@ -55,7 +55,7 @@ class OwnerThreadTest {
             interruptedAfterwards.set(Thread.interrupted());
           }
 
-          /** Begins the release between the loss and the interrupt. */
+          /* Begins the release between the loss and the interrupt. */
           @Override
           public void interrupt() {
             if (getState() == State.NEW) {

@@ -102,7 +102,7 @@ class WaitLimitTest {
   private void takeAllPlaces(LockClient limited, int maxWaiters) {
     for (int i = placesOf(limited); i < maxWaiters; i++) {
       hold(other.lock("busy:" + i));
-      var unused = call(limited.lock("busy:" + i));
+      var _ = call(limited.lock("busy:" + i));
       runtime.advance(MOMENT);
     }
     assertThat(placesOf(limited)).isEqualTo(maxWaiters);
@@ -229,7 +229,7 @@ class WaitLimitTest {
 
       for (DistributedLock lock : shared) {
         long before = backend.requests();
-        var unused = call(lock);
+        var _ = call(lock);
         assertThat(backend.requests()).isGreaterThan(before);
       }
     }
@@ -238,7 +238,7 @@ class WaitLimitTest {
     void unfairReader_behindAWaitingWriter_isRequested() {
       LockClient small = limited(backend, 1);
       hold(other.readWriteLock(HOT).readLock());
-      var unused = call(small.readWriteLock(HOT).writeLock());
+      var _ = call(small.readWriteLock(HOT).writeLock());
       long before = backend.requests();
 
       var unusedToo =
@@ -251,7 +251,7 @@ class WaitLimitTest {
     void onePermit_besideAWaiterForMorePermits_isRequested() {
       LockClient small = limited(backend, 1);
       hold(other.semaphore(HOT, 3).permits(2));
-      var unused = call(small.semaphore(HOT, 3).permits(2));
+      var _ = call(small.semaphore(HOT, 3).permits(2));
       long before = backend.requests();
 
       var unusedToo = call(small.semaphore(HOT, 3).permit());
@@ -264,7 +264,7 @@ class WaitLimitTest {
       LockClient small = limited(backend, 1);
       DistributedSemaphore semaphore = small.semaphore(HOT, 3);
       backend.inject(Fault.DELAYS_REPLY);
-      var unused = call(semaphore.permit());
+      var _ = call(semaphore.permit());
       backend.inject(Fault.NONE);
       assertThat(semaphore.permits(3).tryAcquireAsync(Duration.ZERO).toCompletableFuture())
           .isCompletedWithValue(Optional.empty());
@@ -277,7 +277,7 @@ class WaitLimitTest {
     void lock_afterACollisionOfAnEarlierCall_isRequested() {
       ScriptedBackend script = new ScriptedBackend();
       DistributedLock lock = limited(script, 1).lock(HOT);
-      var unused = call(lock);
+      var _ = call(lock);
       script.lastRequest().reply().complete(COLLISION);
 
       CompletableFuture<Lease> later = call(lock);
@@ -337,7 +337,7 @@ class WaitLimitTest {
       hold(client.lock("own"));
       hold(other.semaphore("permits", 1).permit());
       hold(other.readWriteLock("read").readLock());
-      var unused = call(client.readWriteLock("read").writeLock());
+      var _ = call(client.readWriteLock("read").writeLock());
       List<DistributedLock> busy =
           List.of(
               client.lock("mutex"),
@@ -357,7 +357,7 @@ class WaitLimitTest {
     void mutex_duringAHandoverInThisClient_getsNoRequest() {
       LockClient small = limited(backend, 1);
       Lease held = hold(small.lock(HOT));
-      var unused = call(small.lock(HOT));
+      var _ = call(small.lock(HOT));
       backend.inject(Fault.DELAYS_REPLY);
       var unusedToo = held.releaseAsync();
       long before = backend.requests();
@@ -392,7 +392,7 @@ class WaitLimitTest {
 
     AfterTheFirstAttempt() {
       script.isRetaining = true;
-      var unused = call(small.lock("other"));
+      var _ = call(small.lock("other"));
       script.lastRequest().reply().complete(TAKEN);
     }
 

@@ -35,7 +35,7 @@ class LocksOfOneThreadTest {
   /**
    * Every lock that a thread can hold. Some have a mutex, permits or a read-write lock in common.
    */
-  private enum Kind {
+  enum Kind {
     A,
     B,
     A_AND_B,

@@ -129,7 +129,7 @@ class MultiLockRequestsTest {
   void busyMutex_neverHoldsALaterOne(int count, int seconds) {
     holdByOther(1);
     fixture.backend.inject(Fault.DELAYS_REPLY);
-    var unused = call(count, waiting(Duration.ofSeconds(seconds)));
+    var _ = call(count, waiting(Duration.ofSeconds(seconds)));
 
     for (int round = 0; round < 10; round++) {
       assertThat(IntStream.range(2, count)).noneMatch(i -> fixture.store.isHeld(name(i)));

@@ -97,7 +97,7 @@ class MovingAcquisitionsTest extends MoveFixture {
   void acquire_pausedIntoTheMarginForDrift_doesNotRenewThePreviousHalf() {
     previous.replace("drift", args -> LEASE_TIME.dividedBy(2));
     acquire(current.client().lock(NAME));
-    var unused = waitFor(moving());
+    var _ = waitFor(moving());
 
     runtime.pause(LEASE_TIME.dividedBy(2));
     runtime.advance(Duration.ZERO);
@@ -109,7 +109,7 @@ class MovingAcquisitionsTest extends MoveFixture {
   void acquire_waitsLongerThanTheLeaseTime_keepsThePreviousHalf() {
     acquire(current.client().lock(NAME));
     LockOptions brief = PATIENT.toBuilder().leaseTime(Duration.ofMillis(600)).build();
-    var unused = moving().lock(NAME, brief).acquireAsync();
+    var _ = moving().lock(NAME, brief).acquireAsync();
 
     runtime.advance(Duration.ofSeconds(10));
 
@@ -158,7 +158,7 @@ class MovingAcquisitionsTest extends MoveFixture {
   void acquire_pausedBeyondTheValidity_doesNotRenewThePreviousHalf() {
     acquire(
         current.client().lock(NAME, LockOptions.builder().leaseTime(Duration.ofHours(1)).build()));
-    var unused = waitFor(moving());
+    var _ = waitFor(moving());
 
     runtime.pause(LEASE_TIME);
     runtime.advance(Duration.ZERO);
@@ -170,7 +170,7 @@ class MovingAcquisitionsTest extends MoveFixture {
   @Test
   void acquire_renewalIsConfirmedAfterTheValidity_acquiresThePreviousHalfAgain() {
     acquire(current.client().lock(NAME));
-    var unused = waitFor(moving());
+    var _ = waitFor(moving());
     CompletableFuture<List<RenewalReply>> late = new CompletableFuture<>();
     previous.replace("renew", args -> late);
 
@@ -264,7 +264,7 @@ class MovingAcquisitionsTest extends MoveFixture {
   void tryAcquire_refusedAndTheReleaseFails_repeatsTheRelease() {
     acquire(current.client().lock(NAME));
     previous.fail("release", BackendException.transientFailure("down", null));
-    var unused = tryOnce(moving().lock(NAME));
+    var _ = tryOnce(moving().lock(NAME));
 
     previous.restore("release");
     runtime.advance(POLL);
@@ -379,7 +379,7 @@ class MovingAcquisitionsTest extends MoveFixture {
           return CompletableFuture.completedStage(new AcquireReply.Taken(Duration.ZERO));
         });
 
-    var unused = moving().lock(NAME, reused).acquireAsync();
+    var _ = moving().lock(NAME, reused).acquireAsync();
 
     assertThat(sent.join().turn().retained()).isFalse();
     assertThat(sent.join().turn().reservedTokens()).isZero();

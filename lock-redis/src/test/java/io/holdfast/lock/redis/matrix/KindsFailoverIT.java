@@ -39,7 +39,7 @@ class KindsFailoverIT extends ReplicaFixture {
       PATIENT.toBuilder().retain(Duration.ofMinutes(10)).build();
 
   /** A lock for one client, and a conflicting lock for another one. */
-  private record Kind(
+  record Kind(
       String name,
       Function<LockClient, DistributedLock> held,
       Function<LockClient, DistributedLock> rival) {

@@ -233,8 +233,7 @@ public final class LongOutage implements AutoCloseable {
       link.fail(failure);
       beganAt = System.nanoTime();
       acceptedBefore = link.accepted();
-      var unused =
-          callers.scheduleWithFixedDelay(this::call, 0, CALL_INTERVAL.toMillis(), MILLISECONDS);
+      var _ = callers.scheduleWithFixedDelay(this::call, 0, CALL_INTERVAL.toMillis(), MILLISECONDS);
     }
 
     /** Makes one call. Every tenth is for the healthy shard of a cluster. */

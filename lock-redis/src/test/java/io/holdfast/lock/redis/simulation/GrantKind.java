@@ -45,7 +45,7 @@ enum GrantKind {
     static Request of(LeaderElection election) {
       CompletableFuture<Lease> term = new CompletableFuture<>();
       Candidacy candidacy = election.campaign(term::complete);
-      var unused = term.thenCompose(Lease::ended).thenRun(candidacy::resign);
+      var _ = term.thenCompose(Lease::ended).thenRun(candidacy::resign);
       return new Request(term, candidacy::resign);
     }
   }

@@ -229,12 +229,13 @@ class GrantsTest extends VirtualServerFixture {
 
   private LockClient connectFor(GrantWay way) {
     LockOptions.Builder options = patient();
-    if (way == GrantWay.POLL) {
-      return connectPolling(options.build(), replicas, this::record);
-    } else if (way == GrantWay.RETAINED) {
-      options.retain(HOUR);
-    } else if (way == GrantWay.LOCAL_HANDOVER) {
-      options.localHandover(1, HOUR);
+    switch (way) {
+      case POLL -> {
+        return connectPolling(options.build(), replicas, this::record);
+      }
+      case RETAINED -> options.retain(HOUR);
+      case LOCAL_HANDOVER -> options.localHandover(1, HOUR);
+      default -> {}
     }
     RedisLocks.Builder builder = RedisLocks.builder().defaultOptions(options.build());
     if (replicas != null) {

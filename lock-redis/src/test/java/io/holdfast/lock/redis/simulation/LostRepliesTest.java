@@ -83,7 +83,7 @@ class LostRepliesTest extends VirtualServerFixture {
   @EnumSource
   void acquire_withoutReplies_blocksOthersForOneLeaseTimeAndAFewSeconds(Kind kind) {
     areRepliesLost = true;
-    var unused = waitFor(deaf, kind);
+    var _ = waitFor(deaf, kind);
     network.advance(Duration.ofMillis(10));
     CompletableFuture<Lease> next = waitFor(healthy, kind);
     network.advance(LEASE_TIME.dividedBy(2));
@@ -118,7 +118,7 @@ class LostRepliesTest extends VirtualServerFixture {
 
   private void endOutageAfterAFailedCall(Duration length) {
     areRepliesLost = true;
-    var unused = deaf.lock(NAME).tryAcquireAsync(Duration.ZERO);
+    var _ = deaf.lock(NAME).tryAcquireAsync(Duration.ZERO);
     network.advance(length);
     areRepliesLost = false;
     network.advance(A_FEW_SECONDS);

@@ -123,7 +123,7 @@ class MultiLockScriptTest extends VirtualServerFixture {
     List<Integer> served = new ArrayList<>();
     for (int i = 0; i < 100; i++) {
       int number = i;
-      var unused =
+      var _ =
           call(client, names(0, 3), 30)
               .thenAccept(lease -> {
                 served.add(number);

@@ -35,7 +35,7 @@ class VanishedHostSimulationTest {
       LockOptions.builder().leaseTime(LEASE_TIME).waitTime(Duration.ofHours(1)).build();
 
   /** The kinds of locks that one client can hold at a time. */
-  private enum Kind {
+  enum Kind {
     MUTEX,
     WRITE,
     PERMIT,

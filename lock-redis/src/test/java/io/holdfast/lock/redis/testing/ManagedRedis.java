@@ -165,16 +165,16 @@ public enum ManagedRedis {
   }
 
   private static Model start(Shape shape, List<String> refused) {
-    switch (shape) {
+    return switch (shape) {
       case MASTER -> {
         RealRedis master = RealRedis.start();
-        return new Model(List.of(userOn(master.port(), refused)), false, List.of(master));
+        yield new Model(List.of(userOn(master.port(), refused)), false, List.of(master));
       }
       case CLUSTER -> {
         RealRedisCluster cluster = RealRedisCluster.start(2);
         List<String> uris =
             cluster.nodes().stream().map(node -> userOn(node.port(), refused)).toList();
-        return new Model(uris, true, List.of(cluster));
+        yield new Model(uris, true, List.of(cluster));
       }
       case SERVERLESS -> {
         InMemoryRedis node =
@@ -185,15 +185,15 @@ public enum ManagedRedis {
                 .start();
         assertThat(RawRedis.at(node.port()).command("CLUSTER", "ADDSLOTSRANGE", "0", "16383"))
             .isEqualTo("+OK\r\n");
-        return new Model(List.of(userOn(node.port(), refused)), true, List.of(node));
+        yield new Model(List.of(userOn(node.port(), refused)), true, List.of(node));
       }
       default -> {
         RealRedisCluster shards = RealRedisCluster.start(2);
         shards.nodes().forEach(shard -> allowAllBut(refused, shard.port(), "default", "nopass"));
         ShardProxy address = ShardProxy.inFrontOf(shards);
-        return new Model(List.of(address.uri()), false, List.of(address, shards));
+        yield new Model(List.of(address.uri()), false, List.of(address, shards));
       }
-    }
+    };
   }
 
   /** Creates a user who may run all other commands, and returns the URI with the password. */

@@ -126,16 +126,13 @@ public final class ManualClockServer {
   }
 
   private static Stream<String> values(Reply reply) {
-    if (reply instanceof Reply.Failure failure) {
-      throw BackendException.transientFailure(failure.text(), null);
-    } else if (reply instanceof Reply.Aggregate all) {
-      return all.elements().stream().flatMap(ManualClockServer::values);
-    } else if (reply instanceof Reply.Int integer) {
-      return Stream.of(Long.toString(integer.number()));
-    } else if (reply instanceof Reply.Bulk bulk) {
-      return Stream.of(bulk.text().toString());
-    }
-    return reply instanceof Reply.Status status ? Stream.of(status.text()) : Stream.empty();
+    return switch (reply) {
+      case Reply.Failure failure -> throw BackendException.transientFailure(failure.text(), null);
+      case Reply.Aggregate all -> all.elements().stream().flatMap(ManualClockServer::values);
+      case Reply.Int integer -> Stream.of(Long.toString(integer.number()));
+      case Reply.Bulk bulk -> Stream.of(bulk.text().toString());
+      default -> reply instanceof Reply.Status status ? Stream.of(status.text()) : Stream.empty();
+    };
   }
 
   private final class Connection implements Dialer, Conversation {

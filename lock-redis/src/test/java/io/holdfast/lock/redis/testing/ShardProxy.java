@@ -117,6 +117,7 @@ public final class ShardProxy implements AutoCloseable {
   }
 
   /** Precedes each script, and passes its commands through the checks of the rules. */
+  @SuppressWarnings("InlineFormatString") // The template is too long to stand in its method.
   private static final String GUARD =
       """
       local redis = redis

@@ -42,19 +42,17 @@ public final class Glob {
    * number.
    */
   private static int matchOne(byte[] pattern, int at, byte letter) {
-    switch (pattern[at]) {
-      case '?' -> {
-        return at + 1;
-      }
+    return switch (pattern[at]) {
+      case '?' -> at + 1;
       case '[' -> {
         int end = matchClass(pattern, at, letter);
-        return end < 0 ? -1 : end + 1;
+        yield end < 0 ? -1 : end + 1;
       }
       default -> {
         int p = pattern[at] == '\\' && at + 1 < pattern.length ? at + 1 : at;
-        return pattern[p] == letter ? p + 1 : -1;
+        yield pattern[p] == letter ? p + 1 : -1;
       }
-    }
+    };
   }
 
   /**

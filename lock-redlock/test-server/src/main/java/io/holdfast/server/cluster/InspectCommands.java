@@ -8,6 +8,7 @@ import io.holdfast.server.engine.command.Call;
 import io.holdfast.server.engine.command.CommandHandler;
 import io.holdfast.server.protocol.ReplyWriter;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -192,7 +193,7 @@ final class InspectCommands {
       ports.put("port", address.plainPort());
     }
     ports.put("tls-port", address.port());
-    return ports;
+    return Collections.unmodifiableMap(ports);
   }
 
   private static void field(ReplyWriter reply, String name, String value) {

@@ -235,12 +235,12 @@ final class ConfigFile {
     try (DirectoryStream<Path> fitting = Files.newDirectoryStream(path.getParent(), name)) {
       fitting.forEach(found::add);
     } catch (NoSuchFileException | NotDirectoryException e) {
-      return found; // A missing directory has no matching files.
+      return List.of(); // A missing directory has no matching files.
     } catch (IOException e) {
       throw new Fatal("Fatal error, can't open config file '%s': %s".formatted(path, e));
     }
     Collections.sort(found);
-    return found;
+    return Collections.unmodifiableList(found);
   }
 
   private static @Nullable List<Bytes> wordsOf(String line) {

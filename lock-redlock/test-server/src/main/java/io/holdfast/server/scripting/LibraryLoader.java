@@ -9,6 +9,7 @@ import io.holdfast.server.scripting.lua.LuaRuntime;
 import io.holdfast.server.scripting.lua.LuaSyntaxError;
 import io.holdfast.server.scripting.lua.LuaTable;
 import io.holdfast.server.scripting.lua.Results;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
@@ -197,7 +198,7 @@ final class LibraryLoader {
       }
       flags.add(flag.toLatin1());
     }
-    return flags;
+    return Collections.unmodifiableSet(flags);
   }
 
   private void add(FunctionLibrary.Function function) {

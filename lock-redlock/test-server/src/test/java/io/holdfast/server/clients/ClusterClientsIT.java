@@ -18,7 +18,7 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import redis.clients.jedis.HostAndPort;
-import redis.clients.jedis.JedisCluster;
+import redis.clients.jedis.UnifiedJedis;
 import redis.clients.jedis.exceptions.JedisClusterOperationException;
 
 /** Lettuce and Jedis on an embedded cluster that changes under load. */
@@ -31,7 +31,7 @@ class ClusterClientsIT {
   @Tag("failover")
   void slotMovesAndItsMasterCrashes_bothClientsContinueWriting() {
     try (ClusterTopology cluster = Topology.cluster(3, 1);
-        JedisCluster jedis = jedis(cluster);
+        UnifiedJedis jedis = jedis(cluster);
         RedisClusterClient lettuce = lettuce(cluster)) {
       RedisAdvancedClusterCommands<String, String> commands = lettuce.connect().sync();
       try (WriteLoad one = WriteLoad.of("lettuce", () -> commands.set(KEY, "1"));
@@ -53,7 +53,7 @@ class ClusterClientsIT {
   @Test
   void keysInSeveralSlots_areRejected() {
     try (ClusterTopology cluster = Topology.cluster(1, 0);
-        JedisCluster jedis = jedis(cluster);
+        UnifiedJedis jedis = jedis(cluster);
         RedisClusterClient lettuce = lettuce(cluster)) {
       RedisAdvancedClusterCommands<String, String> commands = lettuce.connect().sync();
 
@@ -64,8 +64,8 @@ class ClusterClientsIT {
     }
   }
 
-  private static JedisCluster jedis(ClusterTopology cluster) {
-    return new JedisCluster(
+  private static UnifiedJedis jedis(ClusterTopology cluster) {
+    return redis.clients.jedis.RedisClusterClient.create(
         cluster.nodes().stream()
             .map(node -> new HostAndPort("127.0.0.1", node.port()))
             .collect(Collectors.toSet()));

@@ -25,6 +25,7 @@ class JedisTlsIT {
 
   private static final TlsCertificate CERTIFICATE = TlsCertificate.selfSigned("localhost");
 
+  @SuppressWarnings("deprecation") // The replacement, SslOptions, does not take an SSLContext.
   private static Jedis connect(InMemoryRedis server, String host, SSLContext context) {
     SSLParameters parameters = new SSLParameters();
     parameters.setEndpointIdentificationAlgorithm("HTTPS");

@@ -29,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 class ClusterDifferentialIT {
 
+  @SuppressWarnings("InlineFormatString") // The template is too long to stand in its method.
   private static final String NODES =
       """
       aaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaa 127.0.0.1:7000@17000 myself,master - 0 0 1 connected 0-9999

@@ -72,18 +72,19 @@ final class IndependentParser {
   private void replay(KeyValuePair<?, ?> pair) {
     byte[] key = (byte[]) pair.getKey();
     List<byte[]> args = new ArrayList<>();
-    if (pair.getValue() instanceof byte[] string) {
-      args.addAll(List.of(bytes("SET"), key, string));
-    } else if (pair.getValue() instanceof Map<?, ?> hash) {
-      args.addAll(List.of(bytes("HSET"), key));
-      hash.forEach((field, value) -> args.addAll(List.of((byte[]) field, (byte[]) value)));
-    } else if (pair.getValue() instanceof Collection<?> elements) {
-      boolean sorted = elements.iterator().next() instanceof ZSetEntry;
-      String name = sorted ? "ZADD" : elements instanceof List ? "RPUSH" : "SADD";
-      args.addAll(List.of(bytes(name), key));
-      elements.forEach(element -> add(args, element));
-    } else {
-      throw new AssertionError("The witness reads a " + pair.getValue().getClass());
+    switch (pair.getValue()) {
+      case byte[] string -> args.addAll(List.of(bytes("SET"), key, string));
+      case Map<?, ?> hash -> {
+        args.addAll(List.of(bytes("HSET"), key));
+        hash.forEach((field, value) -> args.addAll(List.of((byte[]) field, (byte[]) value)));
+      }
+      case Collection<?> elements -> {
+        boolean sorted = elements.iterator().next() instanceof ZSetEntry;
+        String name = sorted ? "ZADD" : elements instanceof List ? "RPUSH" : "SADD";
+        args.addAll(List.of(bytes(name), key));
+        elements.forEach(element -> add(args, element));
+      }
+      default -> throw new AssertionError("The witness reads a " + pair.getValue().getClass());
     }
     send(args);
     if (pair.getExpiredValue() != null) {

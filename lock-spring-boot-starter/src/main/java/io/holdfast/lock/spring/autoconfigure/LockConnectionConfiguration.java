@@ -37,7 +37,7 @@ class LockConnectionConfiguration {
    * Matches if the address of a separate Redis is set. An empty value, as a test may set, counts as
    * not set.
    */
-  static final class OnRedisCondition extends OnNonEmptyPropertyCondition {
+  private static final class OnRedisCondition extends OnNonEmptyPropertyCondition {
 
     OnRedisCondition() {
       super("holdfast.lock.redis.uri", "holdfast.lock.redis.cluster-nodes");
@@ -45,7 +45,7 @@ class LockConnectionConfiguration {
   }
 
   /** Matches if the nodes of a quorum are set. */
-  static final class OnRedlockNodesCondition extends OnNonEmptyPropertyCondition {
+  private static final class OnRedlockNodesCondition extends OnNonEmptyPropertyCondition {
 
     OnRedlockNodesCondition() {
       super("holdfast.lock.redlock.nodes");

@@ -64,7 +64,7 @@ record LockKinds(int threads) implements Case {
   }
 
   private static Loops.Operation reading(KindsSubject subject) {
-    return unused -> subject.read("benchmark-readers").release();
+    return _ -> subject.read("benchmark-readers").release();
   }
 
   private static Loops.Operation writing(KindsSubject subject) {
@@ -73,7 +73,7 @@ record LockKinds(int threads) implements Case {
 
   private static Loops.Operation takingAPermit(KindsSubject subject) {
     KindsSubject.Permits permits = subject.semaphore("benchmark-permits", CAPACITY);
-    return unused -> permits.acquire().release();
+    return _ -> permits.acquire().release();
   }
 
   private static List<Use> uses(

@@ -83,7 +83,7 @@ final class QuorumKinds implements Case {
                 .toCompletableFuture()
                 .join();
     for (int i = 0; i < JOBS; i++) {
-      var unused = job.apply(new JobUpdate("", text, Duration.ofHours(1)));
+      var _ = job.apply(new JobUpdate("", text, Duration.ofHours(1)));
     }
     all.put("read of one of " + JOBS + " jobs", () -> job.apply(null));
     all.put(

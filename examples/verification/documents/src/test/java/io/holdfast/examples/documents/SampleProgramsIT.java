@@ -38,6 +38,7 @@ class SampleProgramsIT {
   /** Within it a server replies on a machine that is busy with other tests. */
   private static final Duration BUSY = Duration.ofMinutes(1);
 
+  @SuppressWarnings("InlineFormatString") // The template is too long to stand in its method.
   private static final String PROGRAM =
       """
       import io.holdfast.lock.*;

@@ -134,7 +134,7 @@ class SettingsTest {
     List<String> names = new ArrayList<>();
     map.forEach((key, inner) ->
         names.addAll(flattened(path.isEmpty() ? "" + key : path + "." + key, inner)));
-    return names;
+    return Collections.unmodifiableList(names);
   }
 
   @Test

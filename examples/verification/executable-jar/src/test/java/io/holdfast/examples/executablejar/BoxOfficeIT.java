@@ -217,7 +217,7 @@ class BoxOfficeIT {
     private void payUntilTheKill() {
       String seat = "seat:" + SEATS * 3 / 4; // No other buyer has wanted it yet.
       assertThat(reserve(seat, TIME_TO_PAY)).isTrue();
-      var unused = pay(offices.doomed, seat, Card.HANGING);
+      var _ = pay(offices.doomed, seat, Card.HANGING);
       offices.doomed.awaitEvent(BoxOffice.CHARGE_HANGS);
       interruptedRequests = offices.kill();
     }

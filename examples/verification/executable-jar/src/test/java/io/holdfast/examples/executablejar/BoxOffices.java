@@ -62,7 +62,7 @@ final class BoxOffices implements AutoCloseable {
     List<Request> open =
         requests.stream().filter(one -> one.target() == doomed && !one.answer().isDone()).toList();
     for (Request request : open) {
-      var unused = send(survivor, request.text()).thenAccept(request.answer()::complete);
+      var _ = send(survivor, request.text()).thenAccept(request.answer()::complete);
     }
     return open.stream().map(Request::text).toList();
   }

@@ -110,7 +110,7 @@ class HandoverIT {
       String redis = startRedis();
       startKafka();
       leaveTheStateOfAnEarlierVersion();
-      var unused = traffic.scheduleWithFixedDelay(() -> send("50"), 0, 250, MILLISECONDS);
+      var _ = traffic.scheduleWithFixedDelay(() -> send("50"), 0, 250, MILLISECONDS);
       try (BlueAndGreen services =
           new BlueAndGreen(
               folder,
@@ -152,7 +152,7 @@ class HandoverIT {
     }
 
     private void send(String millis) {
-      var unused = producer.send(new ProducerRecord<>(LeadingConsumer.TOPIC, millis));
+      var _ = producer.send(new ProducerRecord<>(LeadingConsumer.TOPIC, millis));
     }
 
     /** The actions come in pairs, so that the second may hit the handover that the first causes. */

@@ -91,7 +91,7 @@ class RabbitMqIT {
 
     @Bean
     Semaphore markers(@Value("${queue}") String queue) {
-      return MARKERS.computeIfAbsent(queue, unused -> new Semaphore(0));
+      return MARKERS.computeIfAbsent(queue, _ -> new Semaphore(0));
     }
   }
 

@@ -20,7 +20,7 @@ record JobInstance(String name, JobRecords records, Machine machine, World world
 
   /** Schedules calls around each restart. In some schedules the job rests after the first one. */
   void start(SplittableRandom random) {
-    var unused = send(null); // As the starter does.
+    var _ = send(null); // As the starter does.
     int steps = world.schedule().seed() % 5 < 2 ? 1 : world.schedule().restartSteps();
     for (int i = 0; i < steps * TIMES_PER_STEP; i++) {
       int time = i;

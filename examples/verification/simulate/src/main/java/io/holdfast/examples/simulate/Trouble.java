@@ -102,7 +102,7 @@ record Trouble(Form form, List<Integer> masters, List<Want> wants, long nanos) i
             schedule.kind().isMoving() ? schedule.movePlan().side(random.nextBoolean()) : all);
     int left = random.nextInt(4) == 0 ? 0 : side.size() / 2;
     for (int i = 0; i < left; i++) {
-      side.remove(random.nextInt(side.size()));
+      side.remove(/* index */ random.nextInt(side.size()));
     }
     return List.copyOf(side);
   }

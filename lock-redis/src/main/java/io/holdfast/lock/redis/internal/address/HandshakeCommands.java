@@ -21,7 +21,7 @@ final class HandshakeCommands extends ChannelOutboundHandlerAdapter {
   @Override
   public void write(ChannelHandlerContext context, Object request, ChannelPromise written) {
     if (request instanceof RedisCommand<?, ?, ?> command) {
-      var unused =
+      var _ =
           handshake.whenComplete((done, failure) -> {
             if (failure != null) {
               command.completeExceptionally(failure);
@@ -31,6 +31,6 @@ final class HandshakeCommands extends ChannelOutboundHandlerAdapter {
     if (handshake.isDone()) {
       context.pipeline().remove(this);
     }
-    var unused = context.write(request, written);
+    var _ = context.write(request, written);
   }
 }

@@ -80,7 +80,7 @@ public final class JvmResolver extends AddressResolverGroup<InetSocketAddress> {
         start(host, () -> complete(addresses, () -> lookUp(host)));
       }
 
-      /** Drops the result after the shutdown of the client, when Netty would log an error. */
+      /* Drops the result after the shutdown of the client, when Netty would log an error. */
       private <T> void complete(Promise<T> result, Callable<T> lookup) {
         try {
           T found = lookup.call();

@@ -84,14 +84,14 @@ public final class NewConnection extends ChannelOutboundHandlerAdapter {
         tcpNanos = Math.min(tcpNanos, name.tcpPatienceNanos());
       }
       var unusedSuccess = handshake.thenRun(() -> name.succeeded(address));
-      var unused = context.channel().closeFuture().addListener(closed -> onClosed(name));
+      var _ = context.channel().closeFuture().addListener(closed -> onClosed(name));
     }
     ChannelConfig settings = context.channel().config();
     int tcpMillis = (int) TimeUnit.NANOSECONDS.toMillis(tcpNanos);
     int givenMillis = settings.getConnectTimeoutMillis(); // Zero means no limit.
     settings.setConnectTimeoutMillis(
         givenMillis == 0 ? tcpMillis : Math.min(givenMillis, tcpMillis));
-    var unused = context.connect(address, local, connected);
+    var _ = context.connect(address, local, connected);
   }
 
   private long patienceNanos() {
@@ -112,8 +112,7 @@ public final class NewConnection extends ChannelOutboundHandlerAdapter {
     sentAt = time.runningNanos();
     timeOutAt(context.channel(), limitNanos, 0);
     timeOutAt(context.channel(), connectTimeoutNanos, 0);
-    var unused =
-        handshake.thenRun(() -> names.forEach(name -> name.replied(address, waitedNanos())));
+    var _ = handshake.thenRun(() -> names.forEach(name -> name.replied(address, waitedNanos())));
     var unusedWrite = context.write(request, written);
     context.pipeline().remove(this);
   }
@@ -127,7 +126,7 @@ public final class NewConnection extends ChannelOutboundHandlerAdapter {
         time.schedule(
             Duration.ofNanos(nanos - elapsedNanos),
             () -> socket.eventLoop().execute(() -> timeOut(socket, nanos)));
-    var unused = handshake.whenComplete((done, failure) -> timer.cancel());
+    var _ = handshake.whenComplete((done, failure) -> timer.cancel());
   }
 
   private void timeOut(Channel socket, long afterNanos) {
@@ -152,11 +151,11 @@ public final class NewConnection extends ChannelOutboundHandlerAdapter {
     socket.pipeline().addFirst(new LateReply());
     TimeSource.Cancellable timer =
         time.schedule(Duration.ofNanos(connectTimeoutNanos - afterNanos), () -> close(socket));
-    var unused = socket.closeFuture().addListener(closed -> timer.cancel());
+    var _ = socket.closeFuture().addListener(closed -> timer.cancel());
   }
 
   private static void close(Channel socket) {
-    var unused = socket.close();
+    var _ = socket.close();
   }
 
   /** Ends the short limit at the first byte from the server, which may belong to TLS. */
@@ -177,12 +176,12 @@ public final class NewConnection extends ChannelOutboundHandlerAdapter {
     @Override
     protected void channelRead0(ChannelHandlerContext context, Object reply) {
       names.forEach(name -> name.repliedLate(address, waitedNanos()));
-      var unused = context.close();
+      var _ = context.close();
     }
 
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable failure) {
-      var unused = context.close();
+      var _ = context.close();
     }
 
     @Override

@@ -11,6 +11,7 @@ import java.security.Security;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.function.LongSupplier;
 
@@ -97,7 +98,7 @@ record SystemNameService(
         }
       }
     }
-    return addresses;
+    return Collections.unmodifiableList(addresses);
   }
 
   /**

@@ -28,7 +28,7 @@ public final class IoThreads {
     // Returns the group that the client uses, and counts its users. The client remains one of them,
     // so the group goes on.
     EventLoopGroup group = provider.allocate(Transports.eventLoopGroupClass());
-    var unused = provider.release(group, 0, 0, TimeUnit.SECONDS);
+    var _ = provider.release(group, 0, 0, TimeUnit.SECONDS);
     return new IoThreads(
         StreamSupport.stream(group.spliterator(), false).toArray(EventExecutor[]::new));
   }

@@ -26,7 +26,7 @@ public final class Timeouts {
       Consumer<CompletableFuture<T>> onTimeout) {
     CompletableFuture<T> copy = stage.toCompletableFuture().copy();
     TimeSource.Cancellable timer = time.schedule(timeout, () -> onTimeout.accept(copy));
-    CompletionStage<T> unused = copy.whenComplete((result, failure) -> timer.cancel());
+    CompletionStage<T> _ = copy.whenComplete((result, failure) -> timer.cancel());
     return copy;
   }
 }

@@ -97,7 +97,7 @@ final class RecentReleases {
       Release confirmed = new Release(key, time.nanoTime(), delay.toNanos());
       releases.set(next.getAndIncrement() & (KEPT - 1), confirmed);
       if (reconnects.get() != before) { // The reply can be that of the old master.
-        var unused = send(List.of(confirmed), time.nanoTime());
+        var _ = send(List.of(confirmed), time.nanoTime());
       }
       return reply;
     };

@@ -57,7 +57,7 @@ record ClientSettings(
               listOf(
                   RedisConnectionStateListener.class,
                   read(ConnectionEvents.class, "listeners", events)));
-      var unused = settings.copyUris(); // Throws an exception for a client without a URI.
+      var _ = settings.copyUris(); // Throws an exception for a client without a URI.
       return settings;
     } catch (ReflectiveOperationException | RuntimeException e) {
       throw new UnavailableException("its address cannot be read (" + e + ")");

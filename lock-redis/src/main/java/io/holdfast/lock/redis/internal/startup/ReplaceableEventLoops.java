@@ -93,7 +93,7 @@ final class ReplaceableEventLoops extends AbstractEventLoopGroup {
   public Future<?> shutdownGracefully(long quietPeriod, long timeout, TimeUnit unit) {
     end()
         .forEach(group -> {
-          var unused = group.shutdownGracefully(quietPeriod, timeout, unit);
+          var _ = group.shutdownGracefully(quietPeriod, timeout, unit);
         });
     return terminationFuture();
   }
@@ -101,7 +101,7 @@ final class ReplaceableEventLoops extends AbstractEventLoopGroup {
   @Deprecated
   @Override
   public void shutdown() {
-    var unused = shutdownGracefully();
+    var _ = shutdownGracefully();
   }
 
   @Override

@@ -111,7 +111,7 @@ class AddressChooserTest {
 
   @Test
   void lastGoodAddress_thatIsInTheAnswer_isTriedOnce() {
-    var unused = connect(LAST_GOOD, answer(LAST_GOOD, FIRST));
+    var _ = connect(LAST_GOOD, answer(LAST_GOOD, FIRST));
 
     time.advance(LONG);
 
@@ -130,7 +130,7 @@ class AddressChooserTest {
 
   @Test
   void lastGoodAddress_thatDropsPackets_delaysOnlyTheFirstAttempt() {
-    var unused = connect(LAST_GOOD, CompletableFuture.failedStage(new UnknownHostException()));
+    var _ = connect(LAST_GOOD, CompletableFuture.failedStage(new UnknownHostException()));
     result(FIRST).complete(null);
 
     assertThat(connect(LAST_GOOD, answer(FIRST))).isCompleted();

@@ -69,7 +69,7 @@ class HostNameTest {
 
   private void failAndLookUp() {
     name.failed(FIRST);
-    var unused = name.lookUp();
+    var _ = name.lookUp();
   }
 
   @Test
@@ -107,7 +107,7 @@ class HostNameTest {
     Runnable reconnect =
         () -> {
           name.failed(FIRST);
-          var unused = name.addresses();
+          var _ = name.addresses();
         };
     assertThat(lookupsIn(60, reconnect)).isEqualTo(20);
   }
@@ -152,7 +152,7 @@ class HostNameTest {
   @Test
   void lookupsThatHang_doNotPreventLaterOnes() {
     answer = new CompletableFuture<>();
-    var unused = name.lookUp();
+    var _ = name.lookUp();
 
     answerLater(CompletableFuture.completedStage(List.of(THIRD)));
 
@@ -226,7 +226,7 @@ class HostNameTest {
                     HostNames.inAttempt(
                         network,
                         table -> {
-                          var unused = in(table).lookUp();
+                          var _ = in(table).lookUp();
                           throw new IllegalStateException("refused");
                         }))
                 .hasMessage("refused");

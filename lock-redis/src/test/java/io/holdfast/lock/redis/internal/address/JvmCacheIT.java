@@ -52,7 +52,7 @@ class JvmCacheIT {
   public static void main(String[] args) throws IOException {
     Path dns = Path.of(System.getProperty(HOSTS_FILE));
     Files.writeString(dns, "127.0.0.1 db Db dB DB");
-    var unused = InetAddress.getAllByName("db"); // The JVM reads its setting now.
+    var _ = InetAddress.getAllByName("db"); // The JVM reads its setting now.
     if (Boolean.parseBoolean(args[0])) {
       Security.setProperty("networkaddress.cache.ttl", "0");
     }

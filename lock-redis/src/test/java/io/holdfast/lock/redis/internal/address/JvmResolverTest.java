@@ -32,7 +32,7 @@ class JvmResolverTest {
 
   @AfterEach
   void stop() {
-    var unused = ioThread.shutdownGracefully(0, 0, SECONDS);
+    var _ = ioThread.shutdownGracefully(0, 0, SECONDS);
   }
 
   @Test
@@ -44,7 +44,7 @@ class JvmResolverTest {
     Promise<InetSocketAddress> found = ioThread.newPromise();
     ioThread
         .submit(() -> {
-          var unused = resolver.resolve(NAME, found);
+          var _ = resolver.resolve(NAME, found);
         })
         .get(1, MINUTES);
     answer.complete(new InetAddress[] {LOOPBACK});

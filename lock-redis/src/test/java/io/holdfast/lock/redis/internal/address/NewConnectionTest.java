@@ -73,7 +73,7 @@ class NewConnectionTest {
         .addLast(
             new RedisHandshakeHandler(any -> new CompletableFuture<>(), resources, Duration.ZERO));
     NewConnection.watch(socket, names, runningTime, CONNECT_TIMEOUT);
-    var unused = socket.connect(address);
+    var _ = socket.connect(address);
     socket.writeOutbound("HELLO");
     sockets.add(socket);
     return socket;
@@ -268,7 +268,7 @@ class NewConnectionTest {
 
   private int tcpMillisOfAFailedConnection() {
     EmbeddedChannel socket = connect();
-    var unused = socket.close();
+    var _ = socket.close();
     return socket.config().getConnectTimeoutMillis();
   }
 }

@@ -43,13 +43,13 @@ class LostHandshakeFailureIT extends ServerFixture implements OnReal {
         SocketAddress local,
         ChannelPromise connected) {
       var unusedResult = removed.thenRun(connected::setSuccess);
-      var unused = context.connect(address, local);
+      var _ = context.connect(address, local);
     }
 
     @Override
     public void channelRead(ChannelHandlerContext context, Object reply) {
       ReferenceCountUtil.release(reply);
-      var unused = context.close();
+      var _ = context.close();
     }
 
     @Override

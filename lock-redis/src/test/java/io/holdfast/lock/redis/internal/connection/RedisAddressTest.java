@@ -64,8 +64,9 @@ class RedisAddressTest {
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',
+      quoteCharacter = '`',
       value = {
-        "''                                   | there is no scheme",
+        "``                                   | there is no scheme",
         "localhost:6379                       | there is no scheme",
         "user:s3cret@host                     | there is no scheme",
         "host:6380,password=s3cret,ssl=True   | write rediss://:password@host:port",

@@ -29,7 +29,7 @@ class ServerStateTest {
 
   @AfterAll
   static void shutDown() {
-    var unused = RESOURCES.shutdown();
+    var _ = RESOURCES.shutdown();
   }
 
   private void pass(Duration time) {

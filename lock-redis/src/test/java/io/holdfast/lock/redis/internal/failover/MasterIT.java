@@ -265,7 +265,7 @@ class MasterIT extends ServerFixture implements OnEmbedded {
 
   @Test
   void announcedMove_stopsRequests_beforeTheNextMasterIsFound() {
-    var unused = delayLookups();
+    var _ = delayLookups();
 
     announceMove();
 
@@ -274,7 +274,7 @@ class MasterIT extends ServerFixture implements OnEmbedded {
 
   @Test
   void announcedMove_failsTheRequestsInFlight_whichMayHaveRun() {
-    var unused = delayLookups();
+    var _ = delayLookups();
     server.stop();
     closed(server::resume);
     CompletionStage<List<Long>> request = write();

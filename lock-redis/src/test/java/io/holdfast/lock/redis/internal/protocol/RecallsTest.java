@@ -183,7 +183,7 @@ class RecallsTest {
   @Test
   void trackingThatFailsDuringARequest_endsItsRetention() {
     arguments.tracked(true);
-    var unused = granted(SERVER_TIME, 1).ended().thenRun(() -> arguments.tracked(false));
+    var _ = granted(SERVER_TIME, 1).ended().thenRun(() -> arguments.tracked(false));
 
     assertThat(recalls.register(request("later", true))).isCompleted();
   }

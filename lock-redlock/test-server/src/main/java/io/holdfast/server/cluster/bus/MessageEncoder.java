@@ -20,18 +20,17 @@ public final class MessageEncoder {
   }
 
   private static int lengthOf(Message.Body body) {
-    if (body instanceof Message.Gossip gossip) {
-      return gossip.rumours().size() * Layout.RUMOUR
-          + lengthOfExtension(gossip.hostname())
-          + (gossip.shard().isEmpty() ? 0 : Layout.EXTENSION + Layout.ID);
-    } else if (body instanceof Message.Failure) {
-      return Layout.ID;
-    } else if (body instanceof Message.Publication publication) {
-      return 2 * Integer.BYTES + publication.channel().length() + publication.message().length();
-    } else if (body instanceof Message.Update) {
-      return Long.BYTES + Layout.ID + Layout.SLOTS;
-    }
-    return 0;
+    return switch (body) {
+      case Message.Gossip gossip ->
+          gossip.rumours().size() * Layout.RUMOUR
+              + lengthOfExtension(gossip.hostname())
+              + (gossip.shard().isEmpty() ? 0 : Layout.EXTENSION + Layout.ID);
+      case Message.Failure _ -> Layout.ID;
+      case Message.Publication publication ->
+          2 * Integer.BYTES + publication.channel().length() + publication.message().length();
+      case Message.Update _ -> Long.BYTES + Layout.ID + Layout.SLOTS;
+      default -> 0;
+    };
   }
 
   /**

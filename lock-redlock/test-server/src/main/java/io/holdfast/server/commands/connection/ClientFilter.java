@@ -6,6 +6,7 @@ import io.holdfast.server.engine.command.CommandError;
 import io.holdfast.server.engine.command.Session;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
 import java.util.function.Predicate;
 
@@ -41,7 +42,7 @@ final class ClientFilter {
         listed.add(session);
       }
     }
-    return listed;
+    return Collections.unmodifiableList(listed);
   }
 
   /** Parses an option of the newer form of CLIENT KILL, except SKIPME. */

@@ -29,25 +29,28 @@ final class SortSource {
       return elements;
     }
     Value value = entry.value();
-    if (value instanceof ListValue list) {
-      for (int i = 0; i < list.size(); i++) {
-        elements.add(list.at(i));
-      }
-      reverseIfAsked(elements, options);
-    } else if (value instanceof SetValue set) {
-      set.forEach(elements::add);
-      if (options.leavesOrder() && (options.store() != null || isScripted)) {
-        Collections.sort(elements); // The result must be the same on every replica.
+    switch (value) {
+      case ListValue list -> {
+        for (int i = 0; i < list.size(); i++) {
+          elements.add(list.at(i));
+        }
         reverseIfAsked(elements, options);
       }
-    } else if (value instanceof SortedSetValue sorted) {
-      sorted.unpack(); // Like Redis, which cannot iterate over the compact encoding by rank.
-      for (ScoredMember one = sorted.first(); one != null; one = one.next()) {
-        elements.add(one.member());
+      case SetValue set -> {
+        set.forEach(elements::add);
+        if (options.leavesOrder() && (options.store() != null || isScripted)) {
+          Collections.sort(elements); // The result must be the same on every replica.
+          reverseIfAsked(elements, options);
+        }
       }
-      reverseIfAsked(elements, options);
-    } else {
-      throw CommandError.wrongType();
+      case SortedSetValue sorted -> {
+        sorted.unpack(); // Like Redis, which cannot iterate over the compact encoding by rank.
+        for (ScoredMember one = sorted.first(); one != null; one = one.next()) {
+          elements.add(one.member());
+        }
+        reverseIfAsked(elements, options);
+      }
+      default -> throw CommandError.wrongType();
     }
     return elements;
   }

@@ -127,7 +127,7 @@ public final class ClientLimits {
     List<Session> largestFirst = new ArrayList<>(sizes.keySet());
     // Redis compares sizes only by powers of two, and then prefers the oldest client.
     largestFirst.sort(
-        Comparator.comparing(
+        Comparator.comparingInt(
             session -> Long.numberOfLeadingZeros(Objects.requireNonNull(sizes.get(session)))));
     for (Session session : largestFirst) {
       if (used <= most) {

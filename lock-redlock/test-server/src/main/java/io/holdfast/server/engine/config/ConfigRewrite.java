@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
@@ -139,7 +140,7 @@ public final class ConfigRewrite {
     for (int i = 0; i < words.size(); i += together) {
       parts.add(String.join(" ", words.subList(i, i + together)));
     }
-    return parts;
+    return Collections.unmodifiableList(parts);
   }
 
   /**

@@ -12,7 +12,7 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** The directives of redis.conf that this server supports, with their values. */
-public class ServerConfig {
+public final class ServerConfig {
 
   /** Applies the changes of CONFIG SET. */
   @FunctionalInterface

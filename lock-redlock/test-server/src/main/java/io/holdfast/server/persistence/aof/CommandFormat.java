@@ -66,33 +66,36 @@ final class CommandFormat implements SnapshotWriter.SnapshotFormat {
   }
 
   private void value(Bytes key, Value value) {
-    if (value instanceof StringValue string) {
-      out.request(Bytes.of("SET"), key, string.bytes());
-    } else if (value instanceof ListValue list) {
-      Elements elements = new Elements("RPUSH", key);
-      for (int i = 0; i < list.size(); i++) {
-        elements.add(list.at(i));
+    switch (value) {
+      case StringValue string -> out.request(Bytes.of("SET"), key, string.bytes());
+      case ListValue list -> {
+        Elements elements = new Elements("RPUSH", key);
+        for (int i = 0; i < list.size(); i++) {
+          elements.add(list.at(i));
+        }
+        elements.end();
       }
-      elements.end();
-    } else if (value instanceof SetValue set) {
-      Elements elements = new Elements("SADD", key);
-      set.forEach(elements::add);
-      elements.end();
-    } else if (value instanceof HashValue hash) {
-      Elements elements = new Elements("HMSET", key);
-      for (HashField field : hash.table()) {
-        elements.add(field.key(), field.value());
+      case SetValue set -> {
+        Elements elements = new Elements("SADD", key);
+        set.forEach(elements::add);
+        elements.end();
       }
-      elements.end();
-      times(key, hash);
-    } else if (value instanceof SortedSetValue sorted) {
-      Elements elements = new Elements("ZADD", key);
-      for (ScoredMember member = sorted.first(); member != null; member = member.next()) {
-        elements.add(score(member.score()), member.member());
+      case HashValue hash -> {
+        Elements elements = new Elements("HMSET", key);
+        for (HashField field : hash.table()) {
+          elements.add(field.key(), field.value());
+        }
+        elements.end();
+        times(key, hash);
       }
-      elements.end();
-    } else {
-      new StreamCommandWriter(out, key, (StreamValue) value).write();
+      case SortedSetValue sorted -> {
+        Elements elements = new Elements("ZADD", key);
+        for (ScoredMember member = sorted.first(); member != null; member = member.next()) {
+          elements.add(score(member.score()), member.member());
+        }
+        elements.end();
+      }
+      default -> new StreamCommandWriter(out, key, (StreamValue) value).write();
     }
   }
 

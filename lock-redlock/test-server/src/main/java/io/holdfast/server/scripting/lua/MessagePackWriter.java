@@ -15,16 +15,12 @@ final class MessagePackWriter {
   }
 
   void write(@Nullable Object value, int depth) {
-    if (value instanceof Bytes text) {
-      writeString(text);
-    } else if (value instanceof Boolean truth) {
-      result.append(truth ? 0xc3 : 0xc2);
-    } else if (value instanceof Double number) {
-      writeNumber(number);
-    } else if (value instanceof LuaTable table && depth < MAX_DEPTH) {
-      writeTable(table, depth + 1);
-    } else {
-      result.append(0xc0);
+    switch (value) {
+      case Bytes text -> writeString(text);
+      case Boolean truth -> result.append(truth ? 0xc3 : 0xc2);
+      case Double number -> writeNumber(number);
+      case LuaTable table when depth < MAX_DEPTH -> writeTable(table, depth + 1);
+      case null, default -> result.append(0xc0);
     }
   }
 

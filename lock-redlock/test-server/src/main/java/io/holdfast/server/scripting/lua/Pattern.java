@@ -125,20 +125,16 @@ final class Pattern {
   }
 
   private int matchSpecialEscape(int s, int letter) {
-    switch (at(letter)) {
-      case 'b' -> {
-        return balance(s, letter + 1);
-      }
+    return switch (at(letter)) {
+      case 'b' -> balance(s, letter + 1);
       case 'f' -> {
         if (at(letter + 1) != '[') {
           throw runtime.error("missing '[' after '%f' in pattern");
         }
-        return isFrontier(s, letter + 1, classEnd(letter + 1)) ? s : NO_MATCH;
+        yield isFrontier(s, letter + 1, classEnd(letter + 1)) ? s : NO_MATCH;
       }
-      default -> {
-        return repeatCapture(s, at(letter));
-      }
-    }
+      default -> repeatCapture(s, at(letter));
+    };
   }
 
   private int specialEscapeEnd(int letter) {

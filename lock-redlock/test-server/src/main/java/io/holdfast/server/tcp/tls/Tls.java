@@ -11,6 +11,7 @@ import io.holdfast.server.tcp.tls.TlsSettings.Terms;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
@@ -178,7 +179,7 @@ public final class Tls {
                       "Invalid tls-protocols specified. Use a combination of 'TLSv1',"
                           + " 'TLSv1.1', 'TLSv1.2' and 'TLSv1.3'.")));
     }
-    return chosen;
+    return Collections.unmodifiableList(chosen);
   }
 
   /**

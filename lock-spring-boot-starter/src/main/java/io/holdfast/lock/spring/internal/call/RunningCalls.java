@@ -32,7 +32,7 @@ final class RunningCalls {
   /** Notes that a call is about to end, although its caller may already make the next call. */
   void onClosing(CallLease call, CompletableFuture<?> end) {
     closing.put(call, end);
-    var unused = end.thenRun(() -> closing.remove(call));
+    var _ = end.thenRun(() -> closing.remove(call));
   }
 
   /**

@@ -5,6 +5,7 @@ import io.holdfast.lock.spring.internal.method.NamePattern;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -85,7 +86,7 @@ record KeySiblings(LockedMethod method, List<NamePattern> keys) {
                   && boxedType(field) == boxedType(property.field)
                   && locked.stream().noneMatch(each -> each.field.equals(field)));
     }
-    return members;
+    return Collections.unmodifiableSet(members);
   }
 
   /** Returns the class and the name of the field that a key reads; empty for any other key. */

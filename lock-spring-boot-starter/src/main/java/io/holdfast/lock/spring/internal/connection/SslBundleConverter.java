@@ -86,7 +86,7 @@ public final class SslBundleConverter {
     SslBundle first;
     try {
       first = bundles.getBundle(name);
-    } catch (NoSuchSslBundleException unused) {
+    } catch (NoSuchSslBundleException _) {
       return UnaryOperator.identity(); // The factory has not read it either: TLS is switched off.
     }
     return options ->

@@ -80,7 +80,7 @@ final class FollowUpScheduler {
   private static Clock clockOf(TaskScheduler scheduler, JobTask job) {
     CompletableFuture<Clock> clock = new CompletableFuture<>();
     try {
-      Future<?> unused =
+      Future<?> _ =
           scheduler.schedule(
               job.beside(() -> {}),
               context -> {

@@ -51,7 +51,7 @@ final class ReactiveClosing {
   static void onKept(SharedLease lease) {
     Set<SharedLease> kept = of(lease.registry()).kept;
     kept.add(lease);
-    var unused = lease.exited().thenRun(() -> kept.remove(lease));
+    var _ = lease.exited().thenRun(() -> kept.remove(lease));
   }
 
   /** Notes that the acquisition is cancelled, or that a rollback is about to cancel its call. */
@@ -84,7 +84,7 @@ final class ReactiveClosing {
     if (!lease.staysHeldBeyond(limit)) {
       Map<SharedLease, Long> deadlines = of(lease.registry()).deadlines;
       deadlines.merge(lease, System.nanoTime() + limit.toNanos(), (a, b) -> a - b > 0 ? a : b);
-      var unused = lease.exited().thenRun(() -> deadlines.remove(lease));
+      var _ = lease.exited().thenRun(() -> deadlines.remove(lease));
     }
   }
 

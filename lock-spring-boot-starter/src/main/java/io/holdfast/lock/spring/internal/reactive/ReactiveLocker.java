@@ -116,7 +116,7 @@ public final class ReactiveLocker {
       CompletableFuture<?> needed, SharedLease shared) {
     CompletableFuture<Lease> acquisition = shared.acquireAsync();
     if (!shared.request().operation().options().waitTime().isZero()) {
-      var unused = needed.handle((any, failure) -> acquisition.cancel(false));
+      var _ = needed.handle((any, failure) -> acquisition.cancel(false));
       return acquisition;
     }
     return acquisition.thenCompose(lease ->

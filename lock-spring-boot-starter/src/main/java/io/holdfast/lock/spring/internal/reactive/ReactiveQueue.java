@@ -74,7 +74,7 @@ final class ReactiveQueue {
     if (operation.kind() == LockKind.PERMIT) {
       // Calls that begin together each take a permit, so the next call need not wait for this one.
       ready = ready.thenCompose(any -> awaitPermit(operation, names.get(0), ended));
-      var unused = ready.whenCompleteAsync((any, failure) -> endTurn(names, turn), executor);
+      var _ = ready.whenCompleteAsync((any, failure) -> endTurn(names, turn), executor);
     }
     return ready
         .thenComposeAsync(any -> acquire(operation, names, createdAt, acquisition), executor)
@@ -104,7 +104,7 @@ final class ReactiveQueue {
     for (String name : names) {
       isAlone &= callCounts.merge(name, 1, Integer::sum) == 1;
     }
-    var unused =
+    var _ =
         ended.thenRun(() ->
             names.forEach(
                 name -> callCounts.computeIfPresent(name, (any, n) -> n == 1 ? null : n - 1)));

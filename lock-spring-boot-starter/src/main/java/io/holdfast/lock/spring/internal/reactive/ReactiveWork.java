@@ -159,7 +159,7 @@ final class ReactiveWork {
     if (transactions != null) {
       transactions.onCancel();
     }
-    var unused = opened.thenAccept(this::beginClosing);
+    var _ = opened.thenAccept(this::beginClosing);
   }
 
   private void beginClosing(CallLease lease) {

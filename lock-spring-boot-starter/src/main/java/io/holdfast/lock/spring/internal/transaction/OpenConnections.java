@@ -4,6 +4,7 @@ import io.holdfast.lock.spring.internal.classpath.OptionalClasses;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -75,7 +76,7 @@ public final class OpenConnections {
         all.add(new Bound(resource.getKey(), DriverConnection.of(connection)));
       }
     }
-    return all;
+    return Collections.unmodifiableList(all);
   }
 
   /** Returns the connection of a transaction; null unless it has one that is certainly open. */

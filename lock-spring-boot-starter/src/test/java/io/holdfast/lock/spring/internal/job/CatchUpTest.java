@@ -724,7 +724,7 @@ class CatchUpTest extends JobFixture {
   void lateRunOfAProcessThatExits_isReportedOnce(long minute, CapturedOutput output) {
     catchUp = new CatchUp(30 * MINUTE, false);
     downUntil(130 * MINUTE);
-    CompletableFuture<Void> unused = slowRun();
+    var _ = slowRun();
     Instance shortLived = start(HOURLY);
     advanceTo(131 * MINUTE);
     shortLived.kill();

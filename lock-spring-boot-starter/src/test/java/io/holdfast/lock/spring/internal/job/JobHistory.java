@@ -55,9 +55,9 @@ final class JobHistory extends JobFixture {
     final Map<Long, Long> seenAt = new HashMap<>();
 
     /** When its condition was false, threw or hung, or its scheduler was busy. */
-    final List<Range> troubles = new ArrayList<>();
+    private final List<Range> troubles = new ArrayList<>();
 
-    Flag flag = Flag.TRUE;
+    private Flag flag = Flag.TRUE;
     long hangsUntil;
 
     /** What the evaluation that is ending has read when it began; null during a call. */

@@ -391,7 +391,7 @@ class JobTimerTest extends JobFixture {
 
   @Test
   void heldLock_isReportedWithOnlyTheTimeOfTheRetries(CapturedOutput output) {
-    Lease unused = holdLock();
+    var _ = holdLock();
     start(RATE);
 
     advanceTo(41 * SECOND);

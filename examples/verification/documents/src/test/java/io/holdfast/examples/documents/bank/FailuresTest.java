@@ -64,7 +64,9 @@ class FailuresTest {
 
   @RepeatedTest(200)
   void lock_afterAnOutage_isFreeAtOnce() throws Exception {
-    deposit_withoutRedis_fails();
+    try (var _ = redis.outage()) {
+      assertThatThrownBy(() -> bank.deposit(42, 1)).isInstanceOf(LockUnavailableException.class);
+    }
 
     locks.lock("account:42").tryAcquire().orElseThrow().close();
   }

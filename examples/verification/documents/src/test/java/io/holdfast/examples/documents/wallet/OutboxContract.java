@@ -265,10 +265,10 @@ abstract class OutboxContract {
   /** The database's clock cannot be advanced, so this moves all rows into the past. */
   private void pass(Duration time) {
     for (String table : List.of("payment", "mail")) {
-      String update =
-          "UPDATE %s SET due = due - INTERVAL '%2$d' SECOND, created = created - INTERVAL '%2$d'"
-              + " SECOND";
-      jdbc.sql(update.formatted(table, time.toSeconds())).update();
+      jdbc.sql(
+              "UPDATE %s SET due = due - INTERVAL '%2$d' SECOND, created = created - INTERVAL '%2$d' SECOND"
+                  .formatted(table, time.toSeconds()))
+          .update();
     }
   }
 }

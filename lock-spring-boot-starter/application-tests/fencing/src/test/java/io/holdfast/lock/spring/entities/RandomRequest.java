@@ -311,32 +311,30 @@ final class RandomRequest {
       return "lazy";
     }
     Object loaded = Hibernate.unproxy(value);
-    if (loaded instanceof Wallet it) {
-      return "wallet %s: note=%s, %s, %s, %s, %s, %s, %s, %s, %s"
-          .formatted(
-              it.id,
-              it.note,
-              it.balance,
-              it.changed,
-              it.address == null ? null : it.address.city,
-              describe(it.holder),
-              describe(it.coins),
-              describe(it.tags),
-              describe(it.steps),
-              describe(it.users));
-    } else if (loaded instanceof Coin it) {
-      return "coin %s: %s".formatted(it.id, it.amount);
-    } else if (loaded instanceof Purse it) {
-      return "purse %s: %s, %s".formatted(it.version, it.balance, describe(it.receipts));
-    } else if (loaded instanceof Receipt it) {
-      return "receipt " + it.id;
-    } else if (loaded instanceof Person it) {
-      return it.name;
-    } else if (loaded instanceof Collection<?> all) {
-      List<String> elements = all.stream().map(RandomRequest::describe).toList();
-      return all instanceof List ? elements.toString() : sorted(elements);
-    }
-    return String.valueOf(loaded);
+    return switch (loaded) {
+      case Wallet it ->
+          "wallet %s: note=%s, %s, %s, %s, %s, %s, %s, %s, %s"
+              .formatted(
+                  it.id,
+                  it.note,
+                  it.balance,
+                  it.changed,
+                  it.address == null ? null : it.address.city,
+                  describe(it.holder),
+                  describe(it.coins),
+                  describe(it.tags),
+                  describe(it.steps),
+                  describe(it.users));
+      case Coin it -> "coin %s: %s".formatted(it.id, it.amount);
+      case Purse it -> "purse %s: %s, %s".formatted(it.version, it.balance, describe(it.receipts));
+      case Receipt it -> "receipt " + it.id;
+      case Person it -> it.name;
+      case Collection<?> all -> {
+        List<String> elements = all.stream().map(RandomRequest::describe).toList();
+        yield all instanceof List ? elements.toString() : sorted(elements);
+      }
+      case null, default -> String.valueOf(loaded);
+    };
   }
 
   private static String sorted(List<?> values) {

@@ -403,7 +403,7 @@ class PostgresFencedTransactionIT extends RandomProgramContract {
         () ->
             inTransaction(
                 primary,
-                unused ->
+                _ ->
                     assertThat(replica.queryForList("SELECT token FROM holdfast_fence", Long.class))
                         .containsExactly(FencingToken.current().value())));
   }

@@ -164,7 +164,7 @@ final class RandomProgram {
   }
 
   private Write write(Scope around) {
-    int id = unwritten.remove(random.nextInt(unwritten.size()));
+    int id = unwritten.remove(/* index */ random.nextInt(unwritten.size()));
     Way way = any(List.of(Way.values()));
     // In a transaction, a procedure keeps the next holder waiting.
     Stream<String> procedure =
@@ -202,20 +202,18 @@ final class RandomProgram {
     /** Runs the steps, and adds the accounts that they write to those of their transaction. */
     void run(List<Step> steps, List<Integer> written) {
       for (Step step : steps) {
-        if (step instanceof Block block) {
-          run(block, written);
-        } else if (step instanceof Call call) {
-          method.accept(() -> run(call.steps(), written));
-        } else if (step instanceof Unrelated unrelated) {
-          new JdbcTemplate(database).execute(unrelated.sql());
-        } else {
-          new JdbcTemplate(database)
-              .execute(
-                  (ConnectionCallback<Step>)
-                      connection -> {
-                        execute(step, DataSourceUtils.getTargetConnection(connection), written);
-                        return step;
-                      });
+        switch (step) {
+          case Block block -> run(block, written);
+          case Call call -> method.accept(() -> run(call.steps(), written));
+          case Unrelated unrelated -> new JdbcTemplate(database).execute(unrelated.sql());
+          default ->
+              new JdbcTemplate(database)
+                  .execute(
+                      (ConnectionCallback<Step>)
+                          connection -> {
+                            execute(step, DataSourceUtils.getTargetConnection(connection), written);
+                            return step;
+                          });
         }
       }
     }

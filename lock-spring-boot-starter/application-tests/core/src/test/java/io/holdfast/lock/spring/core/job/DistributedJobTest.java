@@ -357,7 +357,7 @@ class DistributedJobTest extends VirtualJobs {
   /** Stops the server until a request has timed out. */
   private void stallRedis(ConfigurableApplicationContext instance, Runnable afterwards) {
     servers.forEach(InMemoryRedis::stop);
-    CompletableFuture<Void> unused =
+    CompletableFuture<Void> _ =
         CompletableFuture.runAsync(
             () -> {
               try {

@@ -169,7 +169,7 @@ class StartWithoutRedisTest extends LockFixture {
         .withInitializer(context ->
             context.addBeanFactoryPostProcessor(new LazyInitializationBeanFactoryPostProcessor()))
         .run(context -> {
-          DistributedLock unused = context.getBean(LockClient.class).lock("lazy");
+          var _ = context.getBean(LockClient.class).lock("lazy");
 
           assertThat(output).contains("cannot connect to Redis yet", "WRONGPASS");
         });

@@ -199,7 +199,8 @@ class AsyncAdviceTest extends LockFixture {
   @Test
   void busyKey_withAShortWait_leavesThreadsForOtherRequests() {
     try (Lease held = holdElsewhere("account")) {
-      CompletableFuture.allOf(get("/short-wait"), get("/short-wait"), get("/alive")).join();
+      var first = get("/short-wait");
+      CompletableFuture.allOf(first, get("/short-wait"), get("/alive")).join();
 
       assertThat(held.isHeld()).isTrue();
     }
