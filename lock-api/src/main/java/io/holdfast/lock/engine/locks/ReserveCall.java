@@ -39,10 +39,24 @@ final class ReserveCall extends ReservationCall {
   /** The most batches that are sent one by one, so that of two overlapping calls one succeeds. */
   private static final int MAX_ONE_BY_ONE = 8;
 
-  /** Bounds the wait for a mutex that other calls keep undecided. */
-  private static final int MAX_PAUSES = 4;
+  /** The pauses for one undecided mutex, even if slow requests have used up the time for it. */
+  private static final int MIN_PAUSES = 4;
 
   private static final CompletionStage<Void> DONE = CompletableFuture.completedStage(null);
+
+  /** The wait for the last mutex of a batch that was undecided so far. */
+  private record Wait(int position, long sinceNanos, int pauses) {
+    static final Wait NONE = new Wait(-1, 0, 0);
+
+    /** Each further mutex has its own wait, because two clicks can meet at all of them. */
+    Wait reach(int undecided, long nowNanos) {
+      return undecided > position ? new Wait(undecided, nowNanos, 0) : this;
+    }
+
+    Wait afterPause() {
+      return new Wait(position, sinceNanos, pauses + 1);
+    }
+  }
 
   private final Duration time;
   private final Queue<Batch> notExtended = new ConcurrentLinkedQueue<>();
@@ -79,7 +93,7 @@ final class ReserveCall extends ReservationCall {
   }
 
   private CompletionStage<Void> reserve(Batch batch, boolean extendsOthers) {
-    return reserve(batch, extendsOthers, /* decided= */ 0, /* pauses= */ 0);
+    return reserve(batch, extendsOthers, /* decided= */ 0, Wait.NONE);
   }
 
   /**
@@ -89,7 +103,7 @@ final class ReserveCall extends ReservationCall {
    *     undecided, another call is busy with it. That may be a second click, so this call pauses
    */
   private CompletionStage<Void> reserve(
-      Batch batch, boolean extendsOthers, int decided, int pauses) {
+      Batch batch, boolean extendsOthers, int decided, Wait earlier) {
     return send(batch, () -> requests.backend.reserve(batch.keys, requests.id, time, extendsOthers))
         .thenCompose(reply -> {
           if (reply instanceof ReserveReply.Reserved) {
@@ -97,20 +111,27 @@ final class ReserveCall extends ReservationCall {
           } else if (reply instanceof ReserveReply.NotExtended) {
             batch.isChanged = true;
             notExtended.add(batch);
-          } else if (reply instanceof ReserveReply.Undecided mutex
-              && mutex.position() >= decided
-              && !isStopped()) {
-            return acquireAndRelease(batch.keys.get(mutex.position()).lockName())
-                .thenCompose(done -> reserve(batch, extendsOthers, mutex.position() + 1, pauses));
-          } else if (reply instanceof ReserveReply.Undecided
-              && pauses < MAX_PAUSES
-              && !isStopped()) {
-            return pause(pauses).thenCompose(done -> reserve(batch, extendsOthers, 0, pauses + 1));
+          } else if (reply instanceof ReserveReply.Undecided(int position) && !isStopped()) {
+            Wait wait = earlier.reach(position, engine.now());
+            if (position >= decided) {
+              return acquireAndRelease(batch.keys.get(position).lockName())
+                  .thenCompose(done -> reserve(batch, extendsOthers, position + 1, wait));
+            } else if (mayPause(wait)) {
+              return pause(wait.pauses())
+                  .thenCompose(done -> reserve(batch, extendsOthers, 0, wait.afterPause()));
+            }
+            stop(Outcome.TimedOut.withoutReply());
           } else if (reply != null) {
             stop(Outcome.TimedOut.withoutReply());
           }
           return DONE;
         });
+  }
+
+  /** The other click waits for up to one request timeout for a client that retains the mutex. */
+  private boolean mayPause(Wait wait) {
+    return wait.pauses() < MIN_PAUSES
+        || engine.now() - wait.sinceNanos() < engine.backend.requestTimeout().toNanos();
   }
 
   private CompletionStage<Void> pause(int earlierPauses) {

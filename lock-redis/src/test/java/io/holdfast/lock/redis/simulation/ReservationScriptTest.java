@@ -157,6 +157,40 @@ class ReservationScriptTest extends VirtualServerFixture {
     assertThat(List.of(await(first), await(second))).containsOnly(true);
   }
 
+  @ParameterizedTest
+  @ValueSource(ints = {0, 15, 90})
+  void doubleClick_onManyRetainedMutexes_succeedsTwice(int delayMillis) {
+    List<String> names = IntStream.range(0, 20).mapToObj(i -> "seat:" + i).toList();
+    LockOptions retained = LockOptions.builder().retain(Duration.ofMinutes(1)).build();
+    acquireAndRelease(connect().multiLock(names, retained));
+    DistributedLock seats = connect().multiLock(names);
+    network.delay(Duration.ofMillis(15), Duration.ofMillis(19));
+
+    CompletionStage<Boolean> first = client.multiLock(names).tryReserveAsync(ANN, TIME);
+    network.advance(Duration.ofMillis(delayMillis));
+    CompletionStage<Boolean> second = seats.tryReserveAsync(ANN, TIME);
+    network.advance(Duration.ofSeconds(10));
+
+    assertThat(List.of(await(first), await(second))).containsOnly(true);
+  }
+
+  @Test
+  void doubleClick_onALockThatASlowClientRetains_succeedsTwice() {
+    LockOptions retained = LockOptions.builder().retain(Duration.ofMinutes(1)).build();
+    acquireAndRelease(connect().lock(NAME, retained));
+    network.advance(Duration.ofMillis(10));
+    VirtualHost retaining = network.host("client-3");
+    network.partition(serverHost, retaining);
+
+    CompletionStage<Boolean> first = lock.tryReserveAsync(ANN, TIME);
+    CompletionStage<Boolean> second = elsewhere.tryReserveAsync(ANN, TIME);
+    network.advance(Duration.ofMillis(400));
+    network.heal(serverHost, retaining);
+    network.advance(Duration.ofSeconds(2));
+
+    assertThat(List.of(await(first), await(second))).containsOnly(true);
+  }
+
   @Test
   void retainedLockThatThisClientUses_isRefusedWithoutAPause() {
     Lease lease =
