@@ -19,6 +19,7 @@ public record ReservationId(String name) {
 
   private static final String PREFIX = "reservation:";
   private static final int DIGEST_BYTES = 16;
+  private static final int MARK_DIGITS = 12;
   private static final Pattern NAME = Pattern.compile(PREFIX + "[0-9a-f]{32}");
 
   /**
@@ -60,13 +61,16 @@ public record ReservationId(String name) {
 
   /**
    * Returns the key for an acquisition that only frees a mutex for this reservation, so that other
-   * calls for this reservation do not take it for a rival. Its token is {@code <token>.<name>}.
+   * calls for this reservation do not take it for a rival. Its token is {@code <token>.<mark>}. The
+   * mark is a zero and the last 48 bits of the digest as a decimal number, because lists take a
+   * token with other characters after the dot for that of another program.
    */
   public LeaseKey marked(LeaseKey key) {
+    long mark = HexFormat.fromHexDigitsToLong(name, name.length() - MARK_DIGITS, name.length());
     return new LeaseKey(
         key.lockName(),
         key.kind(),
-        key.token() + '.' + name,
+        key.token() + ".0" + mark,
         key.leaseTime(),
         key.waitTime(),
         key.turn());

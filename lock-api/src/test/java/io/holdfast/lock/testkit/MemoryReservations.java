@@ -33,6 +33,11 @@ record MemoryReservations(MemoryBackend backend, MemoryBackend.Store store)
     return new LeaseKey(key.lockName(), token, key.leaseTime(), key.waitTime());
   }
 
+  private static boolean isMarked(Grant grant, ReservationId id) {
+    LeaseKey unmarked = withToken(grant.key(), randomPartOf(grant));
+    return grant.key().token().equals(id.marked(unmarked).token());
+  }
+
   private @Nullable Grant grantOf(LeaseKey key) {
     return store.live(LockId.of(key)).stream().findFirst().orElse(null);
   }
@@ -63,7 +68,7 @@ record MemoryReservations(MemoryBackend backend, MemoryBackend.Store store)
       store.recalls.forget(key);
       set(id.keyOf(key), endsAt);
     } else if (!holderOf(present).equals(id.name())) {
-      return store.recalls.isRetained(key) || present.key().token().endsWith('.' + id.name())
+      return store.recalls.isRetained(key) || isMarked(present, id)
           ? new ReserveReply.Undecided(0)
           : new ReserveReply.Taken();
     } else if (present.key().equals(id.keyOf(key))) {

@@ -157,7 +157,7 @@ final class ReserveCall extends ReservationCall {
           if (how instanceof Outcome.Granted granted) {
             return ((LeaseHandle) granted.lease()).beginRelease().thenAccept(this::onReleased);
           }
-          if (!(how instanceof Outcome.TimedOut) || isHeldByLocalRival(name)) {
+          if (!(how instanceof Outcome.TimedOut) || isHeldByLocalRival(key)) {
             stop(how);
           }
           return DONE;
@@ -165,11 +165,11 @@ final class ReserveCall extends ReservationCall {
   }
 
   /** Such a mutex can stay undecided, because this client refuses the call without a request. */
-  private boolean isHeldByLocalRival(String name) {
-    NamedLock lock = locks.find(LockType.MUTEX, name);
+  private boolean isHeldByLocalRival(LeaseKey marked) {
+    String mark = marked.token().substring(marked.token().indexOf('.'));
+    NamedLock lock = locks.find(LockType.MUTEX, marked.lockName());
     return lock != null
-        && lock.grants().stream()
-            .anyMatch(grant -> !grant.key().token().endsWith(requests.id.name()));
+        && lock.grants().stream().anyMatch(grant -> !grant.key().token().endsWith(mark));
   }
 
   /** Without that release, the next request would take this client for another holder. */

@@ -5,7 +5,7 @@
 --   <token>.1@<id>             extended by another call, so that the first call's release no longer finds its value
 --   <token>.<expiry>@<client>  resumed. The expiry is that of the reservation, in ms of the server's clock. It is
 --                              stored for put-back.lua, because the client does not know it if the reply was lost
---   <token>.<id>@<client>      acquired for a moment by a call that frees the mutex for this id
+--   <token>.<mark>@<client>    acquired for a moment by a call that frees the mutex for this id: see isMarked
 --
 -- A request that succeeds can also leave a receipt, which is the key "<first lock>:receipt:<token>" with the value 1.
 -- The receipt shows that the request has run, although another call may have resumed and released the locks since.
@@ -22,6 +22,11 @@ end
 local function resumedExpiry(holder, token)
   local stored, expiry = string.match(type(holder) == 'string' and holder or '', '^([^.@]+)%.(%d+)@')
   return stored == token and not reservationOf(holder) and tonumber(expiry) or nil
+end
+
+-- Returns whether a call has acquired the mutex only to free it for this id. See ReservationId.marked.
+local function isMarked(holder, id)
+  return holder and string.find(holder, string.format('.0%.0f@', tonumber(string.sub(id, -12), 16)), 1, true)
 end
 
 -- Returns whether a request with this token has succeeded. 'time' is that of its receipt in ms, or 0 if it leaves none.

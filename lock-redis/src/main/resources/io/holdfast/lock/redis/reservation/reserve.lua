@@ -17,7 +17,7 @@ local TAKEN, RESERVED, NOT_EXTENDED, UNDECIDED = 0, 1, 2, 3
 -- @include common/clock.lua: serverTime
 -- @include common/mutex.lua: isRetained
 -- @include common/request.lua: longerOf
--- @include common/reservation.lua: TOO_LATE, hasReceipt, leaveReceipt, reservationOf
+-- @include common/reservation.lua: TOO_LATE, hasReceipt, isMarked, leaveReceipt, reservationOf
 local now = tonumber(serverTime())
 if now > tonumber(deadline) then
   return {TOO_LATE, now}
@@ -28,8 +28,7 @@ end
 local holders, undecided = {}, nil
 for i = 1, tonumber(count) do
   local holder = redis.call('GET', KEYS[i])
-  local isMarked = holder and string.find(holder, '.' .. id .. '@', 1, true)
-  if isMarked or isRetained(holder) or not holder and redis.call('EXISTS', KEYS[i] .. ':queue') == 1 then
+  if isMarked(holder, id) or isRetained(holder) or not holder and redis.call('EXISTS', KEYS[i] .. ':queue') == 1 then
     undecided = undecided or i - 1
   elseif holder and select(2, reservationOf(holder)) ~= id then
     return {TAKEN, now}

@@ -191,6 +191,21 @@ class ReservationScriptTest extends VirtualServerFixture {
     assertThat(List.of(await(first), await(second))).containsOnly(true);
   }
 
+  /** inspection.lua reports a value of any other form as set by another program. */
+  @Test
+  void mutexThatACallIsFreeing_hasAValueThatListsRecognize() {
+    LockOptions retained = LockOptions.builder().retain(Duration.ofMinutes(1)).build();
+    acquireAndRelease(connect().lock(NAME, retained));
+    CompletableFuture<Boolean> call = lock.tryReserveAsync(ANN, TIME).toCompletableFuture();
+
+    while (command("GET", KEY).contains("~") && !call.isDone()) {
+      network.advance(ONE_WAY.dividedBy(2));
+    }
+
+    assertThat(call).isNotDone();
+    assertThat(command("GET", KEY)).containsPattern("\n[\\w-]{22}\\.\\d+@");
+  }
+
   @Test
   void retainedLockThatThisClientUses_isRefusedWithoutAPause() {
     Lease lease =
