@@ -10,6 +10,7 @@ import io.holdfast.lock.engine.lease.NamedLocks;
 import io.holdfast.lock.engine.lease.Outcome;
 import io.holdfast.lock.engine.lease.OwnerThread;
 import io.holdfast.lock.engine.lease.ReservationRequests;
+import io.holdfast.lock.engine.runtime.Cleanup;
 import io.holdfast.lock.engine.runtime.Stages;
 import io.holdfast.lock.spi.LeaseKey;
 import io.holdfast.lock.spi.LockKind;
@@ -20,6 +21,7 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -61,6 +63,9 @@ final class ReserveCall extends ReservationCall {
   private final Duration time;
   private final Queue<Batch> notExtended = new ConcurrentLinkedQueue<>();
 
+  /** The first batch for which this call had nothing left to do. */
+  private final AtomicReference<@Nullable Batch> firstReserved = new AtomicReference<>();
+
   ReserveCall(
       NamedLocks locks,
       List<String> names,
@@ -85,7 +90,34 @@ final class ReserveCall extends ReservationCall {
     List<Batch> others = batches.subList(oneByOne, batches.size());
     return first
         .thenCompose(done -> reserveAll(others, /* extendsOthers= */ false))
-        .thenCompose(done -> reserveAll(List.copyOf(notExtended), /* extendsOthers= */ true));
+        .thenCompose(done -> reserveAll(List.copyOf(notExtended), /* extendsOthers= */ true))
+        .thenRun(this::releaseIfOvertaken);
+  }
+
+  /**
+   * Releases the rest of a reservation that has ended while this call was still making it. Nobody
+   * could resume that rest. The caller does not wait, because its result stays right.
+   *
+   * <pre>
+   * call 1   creates a                                           creates b
+   * others               second click   resume and free a and b
+   * </pre>
+   */
+  private void releaseIfOvertaken() {
+    Batch earliest = firstReserved.get();
+    if (earliest == null || isStopped()) {
+      return;
+    }
+    String name = earliest.keys.getFirst().lockName();
+    Cleanup.PendingRelease pending = engine.cleanup.expectRelease();
+    engine
+        .invokeWithTimeout(() -> engine.backend.isLocked(LockKind.MUTEX, name))
+        .thenAccept(isLocked -> {
+          if (!isLocked) {
+            undo();
+          }
+        })
+        .whenComplete((done, thrown) -> pending.end());
   }
 
   private CompletionStage<Void> reserveAll(List<Batch> some, boolean extendsOthers) {
@@ -108,6 +140,7 @@ final class ReserveCall extends ReservationCall {
         .thenCompose(reply -> {
           if (reply instanceof ReserveReply.Reserved) {
             batch.isChanged = true;
+            firstReserved.compareAndSet(null, batch);
           } else if (reply instanceof ReserveReply.NotExtended) {
             batch.isChanged = true;
             notExtended.add(batch);

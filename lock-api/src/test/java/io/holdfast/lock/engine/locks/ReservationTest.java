@@ -39,6 +39,7 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class ReservationTest {
@@ -191,6 +192,29 @@ class ReservationTest {
         });
 
     assertThat(faulty().lock(NAME).tryReserve(ANN, TIME)).isTrue();
+  }
+
+  /** With an earlier reservation, the last two of four requests extend it. */
+  @ParameterizedTest
+  @CsvSource({"false, 1", "true, 2", "true, 3"})
+  void tryReserve_thatASecondClickAndItsSaleOvertake_leavesNoMutexReserved(
+      boolean isReserved, int before) {
+    List<String> names = List.of("a", "b");
+    DistributedLock seats = fixture.other.multiLock(names);
+    if (isReserved) {
+      assertThat(seats.tryReserve(ANN, TIME)).isTrue();
+    }
+    CompletableFuture<Void> sold = new CompletableFuture<>();
+    faults.inject("reserve", before, send -> sold.thenCompose(done -> send.get()));
+    CompletionStage<Boolean> slow = faulty().multiLock(names).tryReserveAsync(ANN, TIME);
+    assertThat(seats.tryReserve(ANN, TIME)).isTrue();
+    seats.tryResume(ANN).orElseThrow().close();
+
+    sold.complete(null);
+    fixture.runtime.advance(MOMENT);
+
+    assertThat(slow).isCompletedWithValue(true);
+    assertThat(fixture.store.isAnythingHeld()).isFalse();
   }
 
   @Test
