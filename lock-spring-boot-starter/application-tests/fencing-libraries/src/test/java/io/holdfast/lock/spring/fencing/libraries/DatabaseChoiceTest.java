@@ -192,7 +192,8 @@ class DatabaseChoiceTest {
             }
           }
         });
-    assertThat(output.getAll().contains("has a second-level")).isEqualTo(cache != Cache.NONE);
+    // Locked code reads past Hibernate's cache, so only that of MyBatis needs a warning.
+    assertThat(output.getAll().contains("has a second-level")).isEqualTo(cache == Cache.MYBATIS);
   }
 
   /** Calls a method that chooses its tenant and saves an entity. */
