@@ -11,35 +11,21 @@ class ComparisonTest {
 
   private static final Document README = Document.named("README.md");
   private static final Document MEASUREMENTS = Document.named("docs/contributing/measurements.md");
-  private static final String LOOPBACK = "loopback, µs";
   private static final String NETWORK = "1 ms, µs";
   private static final Pattern TABLE = Pattern.compile("(?m)((?:^\\|.*\\R)+)");
 
   @Test
-  void readme_hasTheMeasuredTimesOfAFreeLock() {
-    String feature = "mutex, 32 threads, a lock each";
+  void readme_namesTheWorstRatioToAnotherLibrary() {
+    List<String> worst =
+        MEASUREMENTS.find(TABLE).stream()
+            .flatMap(String::lines)
+            .map(ComparisonTest::cells)
+            .filter(row -> row.size() == 7 && row.get(2).matches("(Redisson|ShedLock|Spring).*"))
+            .findFirst() // The worst row comes first.
+            .orElseThrow();
 
-    assertThat(README.text())
-        .contains(
-            "every %s µs, compared with %s µs for Redisson, %s µs for Spring Integration and %s µs for ShedLock"
-                .formatted(
-                    measured(feature, "Holdfast", LOOPBACK),
-                    measured(feature, "Redisson", LOOPBACK),
-                    measured(feature, "Spring spin", LOOPBACK),
-                    measured(feature, "ShedLock", LOOPBACK)));
-  }
-
-  @Test
-  void readme_hasTheMeasuredTimesUnderContention() {
-    String feature = "mutex, 32 threads, one lock";
-
-    assertThat(README.text())
-        .contains(
-            "every %s µs, compared with %s µs for Redisson and %s µs for Spring Integration"
-                .formatted(
-                    measured(feature, "Holdfast", LOOPBACK),
-                    measured(feature, "Redisson", LOOPBACK),
-                    measured(feature, "Spring spin", LOOPBACK)));
+    assertThat(worst).startsWith("mutex, free", "Kotlin");
+    assertThat(README.text()).contains("worst ratio to another library is " + worst.get(4));
   }
 
   @Test
