@@ -234,8 +234,12 @@ class RedissonDifferentialIT {
       if (!tryLock(SHORT_MILLIS)) {
         return false;
       }
+      // Redisson ignores the lease time while it renews the thread's lease, even a lost one.
+      boolean isShort = caller.redisson.getLock(name).remainTimeToLive() <= SHORT_MILLIS;
       if (countInRedisson() > 1) {
-        expected = Difference.SHORTER_LEASE;
+        expected = isShort ? Difference.SHORTER_LEASE : null;
+      } else if (!isShort) {
+        expected = Difference.NESTED_CALL_AFTER_A_LOSS;
       } else if (random.nextInt(3) == 0) {
         tryLock(SHORT_MILLIS);
         if (random.nextBoolean()) {
@@ -251,7 +255,7 @@ class RedissonDifferentialIT {
       if (expected == null) {
         check(locked, locked.redisson, locked.redisson);
       } else {
-        boolean isKeptByRedisson = expected == Difference.INNER_UNLOCK;
+        boolean isKeptByRedisson = expected != Difference.SHORTER_LEASE;
         check(locked, isKeptByRedisson, !isKeptByRedisson);
         seen.add(expected);
         expected = null;
