@@ -42,8 +42,9 @@ public abstract class MultiReservationContract extends ReservationContract {
             names().subList(0, 2),
             List.of(free, name),
             List.of(name, name + ":b", name + ":c", name + ":d"))) {
-      assertThat(client.multiLock(others).tryResume(ANN)).isEmpty();
-      assertThat(client.multiLock(others).tryReserve(ANN, Duration.ofDays(3))).isFalse();
+      assertThat(client.multiLock(others, HELD_FOR_AN_HOUR).tryResume(ANN)).isEmpty();
+      assertThat(client.multiLock(others, HELD_FOR_AN_HOUR).tryReserve(ANN, Duration.ofDays(3)))
+          .isFalse();
     }
 
     assertThat(remaining(client, name)).isLessThanOrEqualTo(TIME);
