@@ -95,8 +95,8 @@ final class ReserveCall extends ReservationCall {
   }
 
   /**
-   * Releases the rest of a reservation that has ended while this call was still making it. Nobody
-   * could resume that rest. The caller does not wait, because its result stays right.
+   * Releases the remaining mutexes if the reservation has ended during this call, because they
+   * cannot be resumed. The caller does not wait, because its result stays right.
    *
    * <pre>
    * call 1   creates a                                           creates b

@@ -91,7 +91,7 @@ final class ResumeCall extends ReservationCall {
   CompletionStage<?> undo() {
     leases.forEach(LeaseHandle::endWithoutRelease);
     if (hasLostReply) {
-      // By then the backend refuses the request that may still be on its way.
+      // After this delay, the backend refuses a request that is still in transit.
       engine.timers.schedule(Duration.ofNanos(engine.replyLimitNanos()), this::putBack);
     }
     return putBack();
