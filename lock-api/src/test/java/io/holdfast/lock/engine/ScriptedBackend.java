@@ -34,7 +34,7 @@ public final class ScriptedBackend extends InProcessBackend {
   public final List<Batch> batches = new ArrayList<>();
   RuntimeException failureToClose;
   volatile Thread ioThread;
-  volatile Duration requestTimeout = Duration.ofMillis(100);
+  public volatile Duration requestTimeout = Duration.ofMillis(100);
   public LeaseListener leases;
   public boolean isRetaining;
   public Supplier<Duration> pausedTime = () -> Duration.ZERO;

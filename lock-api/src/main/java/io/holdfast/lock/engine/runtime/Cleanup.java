@@ -80,9 +80,9 @@ public final class Cleanup {
 
   Cleanup(LockBackend backend, TimerQueue timers, RequestLimiter limiter) {
     this.limiter = limiter;
-    this.leaseLimiter = new RequestLimiter(timers, backend.requestTimeout());
-    this.largeLeaseLimiter = new RequestLimiter(timers, backend.requestTimeout());
-    this.retryLimiter = new RequestLimiter(timers, backend.requestTimeout());
+    this.leaseLimiter = new RequestLimiter(timers, backend);
+    this.largeLeaseLimiter = new RequestLimiter(timers, backend);
+    this.retryLimiter = new RequestLimiter(timers, backend);
     this.backend = backend;
     this.timers = timers;
   }

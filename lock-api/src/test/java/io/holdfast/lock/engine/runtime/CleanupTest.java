@@ -18,8 +18,7 @@ class CleanupTest {
   private final ScriptedBackend backend = new ScriptedBackend();
   private final VirtualRuntime time = new VirtualRuntime();
   private final TimerQueue timers = new TimerQueue(time);
-  private final Cleanup cleanup =
-      new Cleanup(backend, timers, new RequestLimiter(timers, backend.requestTimeout()));
+  private final Cleanup cleanup = new Cleanup(backend, timers, new RequestLimiter(timers, backend));
 
   private static LeaseKey key(String lockName) {
     return new LeaseKey(lockName, "token", Duration.ofSeconds(30), Duration.ZERO);

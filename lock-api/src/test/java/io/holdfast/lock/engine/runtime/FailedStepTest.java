@@ -3,6 +3,7 @@ package io.holdfast.lock.engine.runtime;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.holdfast.lock.engine.ScriptedBackend;
 import io.holdfast.lock.spi.TimeSource;
 import io.holdfast.lock.testkit.VirtualRuntime;
 import java.time.Duration;
@@ -18,8 +19,14 @@ class FailedStepTest implements TimeSource {
   private final VirtualRuntime runtime = new VirtualRuntime();
   private final Error error = new OutOfMemoryError("injected");
   private final TimerQueue timers = new TimerQueue(this);
-  private final RequestLimiter limiter = new RequestLimiter(timers, REQUEST_TIMEOUT);
+  private final RequestLimiter limiter = new RequestLimiter(timers, backend());
   private boolean failsOnce;
+
+  private static ScriptedBackend backend() {
+    ScriptedBackend backend = new ScriptedBackend();
+    backend.requestTimeout = REQUEST_TIMEOUT;
+    return backend;
+  }
 
   @Override
   public long nanoTime() {
