@@ -123,7 +123,7 @@ final class BatchRequest extends GroupRequest {
 
   private void retryOrEnd(Outcome.Unavailable failure) {
     long leftNanos = retryUntil - engine.now();
-    if (!failure.isTransient() || leftNanos <= 0 || engine.settings.startup().isFailing()) {
+    if (!engine.isWorthRetrying(failure.cause()) || leftNanos <= 0) {
       abort(failure);
     } else {
       long delayNanos = Math.min(leftNanos, engine.backoff.retryDelay(failures++));

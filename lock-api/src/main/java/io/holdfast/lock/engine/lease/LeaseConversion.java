@@ -139,7 +139,7 @@ public final class LeaseConversion {
   }
 
   private boolean mayWaitAfter(Throwable thrown) {
-    return new Outcome.Unavailable(thrown).isTransient() && engine.now() - retryUntil < 0;
+    return engine.isWorthRetrying(thrown) && engine.now() - retryUntil < 0;
   }
 
   private void onReply(ManagedLease part, ReleaseReply reply) {

@@ -94,12 +94,6 @@ public sealed interface Outcome {
               "the grant arrived after its lease time had passed", null));
     }
 
-    /** Returns whether a retry may succeed. */
-    public boolean isTransient() {
-      return cause instanceof OutOfMemoryError
-          || (cause instanceof BackendException known && known.isRetryable());
-    }
-
     @Override
     public void reportTo(LockEvents.Acquiring events) {
       events.ended(AcquireEnd.UNAVAILABLE, cause);

@@ -129,7 +129,8 @@ final class ProbeRequest extends GroupRequest {
 
   /** A single acquisition retries. That of a call with a wait time has to keep the order. */
   private void onFailedLook(int position, Outcome.Unavailable how) {
-    if (!call.mayWait() && how.isTransient() && !call.options().retryTime().isZero()) {
+    boolean hasRetryTime = !call.mayWait() && !call.options().retryTime().isZero();
+    if (hasRetryTime && engine.isWorthRetrying(how.cause())) {
       complete(List.of(), position, null);
     } else {
       endWithoutProbes(position, how);

@@ -187,10 +187,7 @@ abstract sealed class ReservationCall implements PendingOperation<Outcome>
       batch.isChanged = true;
       hasLostReply = true;
     }
-    return new Outcome.Unavailable(failure).isTransient()
-        && !isStopped()
-        && engine.now() - retryUntil < 0
-        && !engine.settings.startup().isFailing();
+    return engine.isWorthRetrying(failure) && !isStopped() && engine.now() - retryUntil < 0;
   }
 
   /** Fails a call whose requests wait for their turn, if those before them get no replies. */

@@ -49,7 +49,7 @@ public final class Startup {
    * Returns whether the application is still starting, and will fail for lack of a connection. A
    * call must then not wait for Redis, because it may run in a constructor and block that failure.
    */
-  public boolean isFailing() {
+  boolean isFailing() {
     return !hasSucceeded && failFast && outcome.isDone() && !isApplicationRunning();
   }
 
