@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
@@ -32,6 +33,7 @@ final class ReactiveClosing {
   private static final Duration TRANSACTION_WAIT = Duration.ofSeconds(5);
 
   private final CallRegistry calls;
+  private final LongSupplier nanoTime;
 
   /** The closing leases, each with the nanoTime until which calls wait. */
   private final Map<SharedLease, Long> deadlines = new ConcurrentHashMap<>();
@@ -39,12 +41,14 @@ final class ReactiveClosing {
   /** The leases that close with a transaction, and not with their call. */
   private final Set<SharedLease> kept = ConcurrentHashMap.newKeySet();
 
-  private ReactiveClosing(CallRegistry calls) {
+  ReactiveClosing(CallRegistry calls, LongSupplier nanoTime) {
     this.calls = calls;
+    this.nanoTime = nanoTime;
   }
 
   static ReactiveClosing of(CallRegistry calls) {
-    return calls.part(ReactiveClosing.class, ReactiveClosing::new);
+    return calls.part(
+        ReactiveClosing.class, registry -> new ReactiveClosing(registry, System::nanoTime));
   }
 
   /** Notes that a reactive transaction has become a user of the lease. */
@@ -82,9 +86,10 @@ final class ReactiveClosing {
 
   private static void mark(SharedLease lease, Duration limit) {
     if (!lease.staysHeldBeyond(limit)) {
-      Map<SharedLease, Long> deadlines = of(lease.registry()).deadlines;
-      deadlines.merge(lease, System.nanoTime() + limit.toNanos(), (a, b) -> a - b > 0 ? a : b);
-      var _ = lease.exited().thenRun(() -> deadlines.remove(lease));
+      ReactiveClosing closing = of(lease.registry());
+      long deadline = closing.nanoTime.getAsLong() + limit.toNanos();
+      closing.deadlines.merge(lease, deadline, (a, b) -> a - b > 0 ? a : b);
+      var _ = lease.exited().thenRun(() -> closing.deadlines.remove(lease));
     }
   }
 
@@ -108,7 +113,7 @@ final class ReactiveClosing {
 
   /** Reads the deadline again when it has passed, because it may have been extended. */
   private Mono<Void> awaitExit(SharedLease lease) {
-    long now = System.nanoTime();
+    long now = nanoTime.getAsLong();
     long restNanos = deadlines.getOrDefault(lease, now) - now;
     return restNanos <= 0
         ? Mono.empty()
