@@ -26,7 +26,7 @@ import org.junit.jupiter.api.TestFactory;
 
 /**
  * Checks every promise on a real deployment. The cases spend most of their time waiting, so they
- * all run concurrently, each on its own lock, and share three clients. Only the profile {@code all}
+ * run concurrently, each on its own lock, and share three clients. Only the profile {@code all}
  * runs every combination, as {@link PromisesTest} always does in virtual time.
  */
 public abstract class RealTimePromises {
@@ -36,7 +36,13 @@ public abstract class RealTimePromises {
   /** Prevents the first requests of the cases from delaying each other. */
   private static final Duration BETWEEN_STARTS = Duration.ofMillis(10);
 
-  private final ExecutorService threads = Executors.newCachedThreadPool();
+  /**
+   * Adapts the load to the machine. Hundreds of cases can delay a request for so long that a later
+   * waiter of another client rightly comes first.
+   */
+  private static final int CONCURRENT_CASES = 64;
+
+  private final ExecutorService threads = Executors.newFixedThreadPool(CONCURRENT_CASES);
   private final Queue<Scenario> scenarios = new ConcurrentLinkedQueue<>();
   private List<LockClient> clients = List.of();
 
@@ -56,7 +62,7 @@ public abstract class RealTimePromises {
     List<Running> all = new ArrayList<>();
     for (Combination each :
         Boolean.getBoolean("holdfast.all") ? Combination.all() : Combination.sample()) {
-      Duration start = BETWEEN_STARTS.multipliedBy(all.size());
+      Duration start = BETWEEN_STARTS.multipliedBy(all.size() % CONCURRENT_CASES);
       all.add(new Running(each.toString(), threads.submit(() -> check(each, start))));
     }
     return all.stream()
