@@ -15,9 +15,14 @@ record PlantedBugs(
 
   private static final FencingGuard GUARD = FencingGuard.create();
 
+  /** Acquires asynchronously, or else the rollback after a known loss would hide the bugs. */
+  private Lease acquire(String name) {
+    return locks.lock(name).acquireAsync().toCompletableFuture().join();
+  }
+
   /** Stores and checks the token only in the transaction that writes. */
   void withoutClaim() throws InterruptedException {
-    try (Lease lease = locks.lock("no-claim").acquire()) {
+    try (Lease lease = acquire("no-claim")) {
       List<Account> changed = bank.prepare(Setup.NO_CLAIM);
       transaction.executeWithoutResult(status -> {
         jdbc.execute(
@@ -33,7 +38,7 @@ record PlantedBugs(
 
   /** Stores the token before the first read, and never looks at it again. */
   void withoutComparison() throws InterruptedException {
-    try (Lease lease = locks.lock("no-comparison").acquire()) {
+    try (Lease lease = acquire("no-comparison")) {
       jdbc.execute(
           (ConnectionCallback<Connection>)
               connection -> {

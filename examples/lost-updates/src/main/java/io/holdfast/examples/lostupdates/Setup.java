@@ -8,6 +8,7 @@ enum Setup {
   REDISSON("Redisson `RLock`"),
   REDISSON_CHECKED("Redisson `RFencedLock`, token checked at the write"),
   REDISSON_CLAIMED("Redisson `RFencedLock`, token checked before the read and at the write"),
+  NO_ROLLBACK("Holdfast, `failOnLoss = false`"),
   HOLDFAST("Holdfast"),
   FENCED("Holdfast, `fenced = true`"),
   NO_CLAIM("fencing broken on purpose: token not stored before the read"),

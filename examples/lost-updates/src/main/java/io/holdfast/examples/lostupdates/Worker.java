@@ -111,6 +111,7 @@ final class Worker {
       case REDISSON -> rivals.redisson(setup);
       case REDISSON_CHECKED -> rivals.redissonFenced(setup, false);
       case REDISSON_CLAIMED -> rivals.redissonFenced(setup, true);
+      case NO_ROLLBACK -> transfers::withoutRollback;
       case HOLDFAST -> transfers::locked;
       case FENCED -> transfers::fenced;
       case NO_CLAIM -> bugs::withoutClaim;
