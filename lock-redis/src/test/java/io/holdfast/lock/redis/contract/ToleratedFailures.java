@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.holdfast.lock.BackendException;
 import io.holdfast.lock.LeaseLostException;
 import io.holdfast.lock.LockUnavailableException;
+import io.holdfast.lock.ReleaseResult;
 import io.micrometer.core.instrument.Measurement;
 import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -24,8 +25,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Tolerates a failed test if there was a disruption and a client reported it as docs/operations.md
- * describes: by an exception or in its meters. A failure that was not reported, or without a
- * disruption, still fails the test. Tests run concurrently, so each has its own record of clients.
+ * describes: by an exception, a result or in its meters. A failure that was not reported, or
+ * without a disruption, still fails the test. Tests run concurrently, so each has its own record of
+ * clients.
  */
 final class ToleratedFailures implements BeforeEachCallback, TestExecutionExceptionHandler {
 
@@ -111,6 +113,10 @@ final class ToleratedFailures implements BeforeEachCallback, TestExecutionExcept
       // An assertion about an exception has no cause, but its text names the actual exception.
       String text = cause.toString();
       if (REPORTED_EXCEPTIONS.stream().anyMatch(one -> text.contains(one.getName()))) {
+        return true;
+      }
+      // A release that stops waiting for its reply returns before the meters count it.
+      if (text.contains("but was: " + ReleaseResult.UNCONFIRMED)) {
         return true;
       }
     }
