@@ -170,10 +170,13 @@ final class ProbeRequest extends GroupRequest {
       if (phase != Phase.PROBING) {
         return;
       }
-      while (nextResult() instanceof Outcome.Granted next) {
-        leases.add((LeaseHandle) next.lease());
+      // Each result is read once. A second read could find a grant, and take it for a failure.
+      Outcome next = nextResult();
+      while (next instanceof Outcome.Granted grant) {
+        leases.add((LeaseHandle) grant.lease());
+        next = nextResult();
       }
-      how = aborted == null ? nextResult() : aborted;
+      how = aborted == null ? next : aborted;
       if (how == null && leases.size() < probes.size()) {
         return;
       }
