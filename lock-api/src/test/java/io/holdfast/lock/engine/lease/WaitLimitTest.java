@@ -455,6 +455,31 @@ class WaitLimitTest {
     }
 
     @Test
+    void slowWithdrawalAndRepeat_exceedTheWaitTimeByOneRequestTimeout() {
+      runtime.advance(DEFAULTS.waitTime().minus(MOMENT));
+      first.reply().complete(TAKEN);
+      runtime.advance(script.requestTimeout);
+      confirmReleases();
+      assertThat(late).isNotDone();
+
+      runtime.advance(MOMENT);
+
+      assertThat(failureOf(late)).isInstanceOf(LockUnavailableException.class);
+    }
+
+    @Test
+    void slowWithdrawalAndRepeat_withinTheWaitTime_getTheLock() {
+      first.reply().complete(TAKEN);
+      runtime.advance(script.requestTimeout.minus(MOMENT));
+      confirmReleases();
+      runtime.advance(script.requestTimeout.minus(MOMENT));
+
+      script.lastRequest().reply().complete(grant());
+
+      runtime.granted(late);
+    }
+
+    @Test
     void grantToTheWithdrawnRequest_isReleased_andStartsNoLease() {
       first.reply().complete(TAKEN);
       int releases = script.releases.size();
