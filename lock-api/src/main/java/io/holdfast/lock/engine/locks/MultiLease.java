@@ -160,10 +160,15 @@ final class MultiLease implements GrantedLease {
     for (LeaseHandle part : parts) {
       CompletionStage<LeaseEnd> ended = part.ended();
       ended.thenAccept(end -> completeIfLost(end, result));
-      last = last.thenCombine(ended, (before, end) -> end);
+      last = last.thenCombine(ended, MultiLease::firstLossOrEnd);
     }
     last.thenAccept(result::complete);
     return result.minimalCompletionStage();
+  }
+
+  /** Keeps a loss, because another thread may end the last part before that loss is passed on. */
+  private static LeaseEnd firstLossOrEnd(LeaseEnd before, LeaseEnd end) {
+    return before instanceof LeaseEnd.Lost ? before : end;
   }
 
   /** The loss of one part ends the whole lease. */
