@@ -53,7 +53,7 @@ public interface DistributedReadWriteLock {
 
   /**
    * Downgrades as {@link #downgrade} does, without blocking. The stage completes on a callback
-   * thread.
+   * thread. If its future is cancelled or times out, both leases are released.
    *
    * @param writeLease a lease of this lock's write lock
    */
