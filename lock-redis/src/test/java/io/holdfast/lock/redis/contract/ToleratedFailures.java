@@ -115,7 +115,7 @@ final class ToleratedFailures implements BeforeEachCallback, TestExecutionExcept
       if (REPORTED_EXCEPTIONS.stream().anyMatch(one -> text.contains(one.getName()))) {
         return true;
       }
-      // A release that stops waiting for its reply returns before the meters count it.
+      // Only this result reports a release whose reply came late: the meters count that reply.
       if (text.contains("but was: " + ReleaseResult.UNCONFIRMED)) {
         return true;
       }
