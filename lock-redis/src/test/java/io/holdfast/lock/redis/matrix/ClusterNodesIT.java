@@ -124,6 +124,9 @@ class ClusterNodesIT extends MatrixFixture {
     String name = lockAt(CRASHING);
     try (RealRedis added = RealRedis.start("--cluster-enabled", "yes")) {
       cluster.moveSlot("holdfast:{" + name + "}", CRASHING, added);
+      // Lettuce takes its topology from any node, and would keep a stale one until its next
+      // refresh.
+      cluster.awaitKnownAsMaster(added);
       Lease lease = client.lock(name).acquire();
       RawRedis.at(added.port()).awaitTrackedKey();
 

@@ -150,6 +150,15 @@ public record RealCluster(int masters, List<RealRedis> nodes) implements AutoClo
     at(from, "CLUSTER", "SETSLOT", slot, "NODE", id);
   }
 
+  /** Waits until all nodes know that an added node has a slot. */
+  public void awaitKnownAsMaster(RealRedis added) {
+    String id = RawRedis.at(added.port()).command("CLUSTER", "MYID").lines().toList().get(1);
+    for (int i = 0; i < nodes.size(); i++) {
+      int node = i;
+      inTime().until(() -> at(node, "CLUSTER", "SLOTS").contains(id));
+    }
+  }
+
   @Override
   public void close() {
     nodes.forEach(RealRedis::close);
