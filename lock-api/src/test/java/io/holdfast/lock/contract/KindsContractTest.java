@@ -11,6 +11,11 @@ public abstract class KindsContractTest extends SharedKindsContractTest {
     return LockType.ELECTION;
   }
 
+  /** Returns false if a grant can stay unconfirmed, so that its request is repeated. */
+  protected boolean confirmsEveryGrant() {
+    return true;
+  }
+
   @Nested
   class CapacityChange extends CapacityChangeContract {
     @Override
@@ -45,6 +50,11 @@ public abstract class KindsContractTest extends SharedKindsContractTest {
 
   @Nested
   class Observation extends ObservationContract {
+    @Override
+    protected boolean hasOneNumberPerTerm() {
+      return confirmsEveryGrant();
+    }
+
     @Override
     protected Deployment deployment() {
       return KindsContractTest.this;

@@ -27,8 +27,9 @@ public abstract class ObservationContract extends ContractKit {
   }
 
   /**
-   * Returns false during a move. Each half of a leader's lock then has a number of its own, and an
-   * observer can see one half alone while a term begins or ends.
+   * Returns false if an observer can see a number that no leader gets. During a move, each half of
+   * a leader's lock has a number of its own, and can be seen alone while a term begins or ends. In
+   * a failover, a grant can be seen that is not confirmed, and is repeated with a new number.
    */
   protected boolean hasOneNumberPerTerm() {
     return true;

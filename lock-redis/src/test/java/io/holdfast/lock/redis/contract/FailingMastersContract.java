@@ -77,6 +77,11 @@ abstract class FailingMastersContract extends KindsContractTest {
   }
 
   @Override
+  protected boolean confirmsEveryGrant() {
+    return false;
+  }
+
+  @Override
   public LockClient newClient() {
     return connect(TOLERATED_FAILURES.ofNewClient());
   }
