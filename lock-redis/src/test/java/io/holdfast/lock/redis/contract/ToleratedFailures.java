@@ -6,6 +6,8 @@ import io.holdfast.lock.BackendException;
 import io.holdfast.lock.LeaseLostException;
 import io.holdfast.lock.LockUnavailableException;
 import io.holdfast.lock.ReleaseResult;
+import io.holdfast.lock.contract.CapacityChangeContract;
+import io.holdfast.lock.contract.LatchContract;
 import io.micrometer.core.instrument.Measurement;
 import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -26,8 +28,9 @@ import org.slf4j.LoggerFactory;
 /**
  * Tolerates a failed test if there was a disruption and a client reported it as docs/operations.md
  * describes: by an exception, a result or in its meters. A failure that was not reported, or
- * without a disruption, still fails the test. Tests run concurrently, so each has its own record of
- * clients.
+ * without a disruption, still fails the test. Only latches and changes of a capacity need no
+ * report: they do not wait for replicas, so a failover can undo them, as docs/locks.md says. Tests
+ * run concurrently, so each has its own record of clients.
  */
 final class ToleratedFailures implements BeforeEachCallback, TestExecutionExceptionHandler {
 
@@ -83,7 +86,10 @@ final class ToleratedFailures implements BeforeEachCallback, TestExecutionExcept
             .filter(ToleratedFailures::indicatesFailure)
             .map(meter -> meter.getId().toString())
             .toList();
-    if (!wasDisrupted || (reported.isEmpty() && !isReportedFailure(failure))) {
+    Object contract = context.getRequiredTestInstance();
+    boolean mayBeUndone =
+        contract instanceof LatchContract || contract instanceof CapacityChangeContract;
+    if (!wasDisrupted || (reported.isEmpty() && !isReportedFailure(failure) && !mayBeUndone)) {
       throw failure;
     }
     LOG.warn("{} is tolerated: {}; {}", context.getDisplayName(), failure, reported);
