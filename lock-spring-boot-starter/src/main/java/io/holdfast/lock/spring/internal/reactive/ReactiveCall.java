@@ -160,8 +160,12 @@ public final class ReactiveCall {
         return CompletableFuture.completedFuture(start(scheduled, transactions));
       }
       List<String> names = operation.names().resolve(target, call.getArguments());
+      Thread subscriber = Thread.currentThread();
       Supplier<CompletionStage<CallLease>> acquisition =
-          () -> locker.open(operation, names, outer, transactions, work.opened);
+          () -> {
+            work.wasQueued = Thread.currentThread() != subscriber;
+            return locker.open(operation, names, outer, transactions, work.opened);
+          };
       return work.open(
           HAS_TRANSACTIONS && transactions instanceof ReactiveTransactions record
               ? record.enqueue(operation, names, outer, work.ended, acquisition)
@@ -200,8 +204,9 @@ public final class ReactiveCall {
   /**
    * Calls the method when the lease has been acquired, or handles the failure. Runs on a thread of
    * the lock client, or on one of Reactor's that may block if the reply has arrived before the call
-   * waited for it. {@code handle} restores the thread-locals that {@code contextCapture} captured
-   * on the subscriber's thread.
+   * waited for it. The same applies to a queued call, or else a chain of them could overflow the
+   * subscriber's stack. {@code handle} restores the thread-locals that {@code contextCapture}
+   * captured on the subscriber's thread.
    */
   private Mono<Publisher<?>> body(
       Mono<CallLease> lease, ReactiveWork work, @Nullable Instant time) {
@@ -210,7 +215,7 @@ public final class ReactiveCall {
         .materialize()
         .flatMap(outcome ->
             (Thread.currentThread() == subscriber || Schedulers.isInNonBlockingThread())
-                    && isReply(outcome)
+                    && (work.wasQueued || isReply(outcome))
                 ? Mono.just(outcome).publishOn(Schedulers.fromExecutor(blocking))
                 : Mono.just(outcome))
         .handle((acquired, sink) -> {

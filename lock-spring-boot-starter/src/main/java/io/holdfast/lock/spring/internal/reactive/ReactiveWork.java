@@ -64,6 +64,9 @@ final class ReactiveWork {
   /** Null without spring-tx. */
   final @Nullable ReactiveTransactionWatch transactions;
 
+  /** Whether the call has left its subscriber's thread in a {@link ReactiveQueue}. */
+  volatile boolean wasQueued;
+
   private final CompletableFuture<@Nullable Void> tasksEnded = new CompletableFuture<>();
 
   /** The tasks, each with the test whether it keeps the lease. */
