@@ -12,6 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 /** The capacity of a semaphore can be changed for all clients. */
+@UndoneByFailover
 public abstract class CapacityChangeContract extends SemaphoreKit {
 
   private static final Duration SOON = Duration.ofSeconds(20);

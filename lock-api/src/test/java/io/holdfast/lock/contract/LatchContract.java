@@ -17,6 +17,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 
 /** A latch opens for all waiters once every party has counted down. */
+@UndoneByFailover
 public abstract class LatchContract extends ContractKit {
 
   private static final Duration SOON = Duration.ofSeconds(20);

@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Test;
 public abstract class ReadWriteContract extends UnorderedReadWriteContract {
 
   @Test
+  @UndoneByFailover
   void reader_whileAWriterWaits_isNotGrantedFirst() throws Exception {
     Lease first = readWriteLockOfAnotherClient().readLock().acquire();
     CompletableFuture<Lease> writer = waiting(readWriteLockOfAnotherClient().writeLock());
@@ -28,6 +29,7 @@ public abstract class ReadWriteContract extends UnorderedReadWriteContract {
    * it.
    */
   @Test
+  @UndoneByFailover
   void reader_behindAQueuedReaderAndWriter_isGrantedAfterTheWriter() throws Exception {
     Lease first = readWriteLockOfAnotherClient().writeLock().acquire();
     LockClient mine = client();

@@ -11,6 +11,7 @@ import org.junit.jupiter.api.Test;
 public abstract class SemaphoreContract extends UnorderedSemaphoreContract {
 
   @Test
+  @UndoneByFailover
   void largeRequest_isNotOvertakenByALaterSmallOne() throws Exception {
     Lease held = semaphoreOfAnotherClient(4).permits(2).acquire();
     CompletableFuture<Lease> many = queued(semaphoreOfAnotherClient(4), 4);

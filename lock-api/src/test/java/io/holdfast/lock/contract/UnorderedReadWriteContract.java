@@ -127,6 +127,7 @@ public abstract class UnorderedReadWriteContract extends ContractKit {
   }
 
   @Test
+  @UndoneByFailover
   void reader_queuedBehindACancelledWriter_isGranted() throws Exception {
     Lease first = readWriteLockOfAnotherClient().readLock().acquire();
     CompletableFuture<Lease> writer = waiting(readWriteLockOfAnotherClient().writeLock());

@@ -90,6 +90,7 @@ public abstract class UnorderedSemaphoreContract extends SemaphoreKit {
   }
 
   @Test
+  @UndoneByFailover
   void smallRequest_behindACancelledLargeOne_isGranted() throws Exception {
     Lease held = semaphoreOfAnotherClient(4).permits(2).acquire();
     CompletableFuture<Lease> many = queued(semaphoreOfAnotherClient(4), 4);

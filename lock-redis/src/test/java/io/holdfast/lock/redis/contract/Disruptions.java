@@ -7,6 +7,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 
 /** Disrupts a deployment during tests: runs the given events in turn, with a pause between them. */
 final class Disruptions {
@@ -18,10 +19,12 @@ final class Disruptions {
 
   private final ScheduledExecutorService thread = Executors.newSingleThreadScheduledExecutor();
   private final AtomicInteger phase = new AtomicInteger();
+  private final BooleanSupplier mustWait;
   private final List<Event> inTurn;
   private final Future<?> all;
 
-  private Disruptions(Duration pause, List<Event> inTurn) {
+  private Disruptions(Duration pause, BooleanSupplier mustWait, List<Event> inTurn) {
+    this.mustWait = mustWait;
     this.inTurn = inTurn;
     long millis = pause.toMillis();
     all = thread.scheduleWithFixedDelay(this::next, millis, millis, TimeUnit.MILLISECONDS);
@@ -29,10 +32,18 @@ final class Disruptions {
 
   /** Starts the events after one pause. */
   static Disruptions of(Duration pause, Event... inTurn) {
-    return new Disruptions(pause, List.of(inTurn));
+    return of(pause, () -> false, inTurn);
+  }
+
+  /** Like {@link #of(Duration, Event...)}, but repeats a pause as long as the condition holds. */
+  static Disruptions of(Duration pause, BooleanSupplier mustWait, Event... inTurn) {
+    return new Disruptions(pause, mustWait, List.of(inTurn));
   }
 
   private void next() {
+    if (mustWait.getAsBoolean()) {
+      return;
+    }
     int before = phase.getAndIncrement();
     try {
       inTurn.get(before / 2 % inTurn.size()).run();

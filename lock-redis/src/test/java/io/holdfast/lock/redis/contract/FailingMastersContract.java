@@ -43,8 +43,16 @@ abstract class FailingMastersContract extends KindsContractTest {
   private static final int LEASES_AFTER_A_FAILOVER = 25;
   private static final Duration CALM = Duration.ofSeconds(2);
 
-  /** An event waits for up to three conditions, each for 30 seconds. */
-  private static final Duration LONGEST_EVENT = CALM.plusSeconds(3 * 30);
+  /**
+   * A disrupted test of this age delays the next failure until it has ended. On a busy machine, a
+   * client can need more than {@link #CALM} to reach the new master and to have a grant confirmed,
+   * so that endless failures would keep it from a free lock. A call that hangs still fails its
+   * test.
+   */
+  private static final Duration LONGEST_DISRUPTION = Duration.ofSeconds(8);
+
+  /** An event waits for a test, and then for up to three conditions, each for 30 seconds. */
+  private static final Duration LONGEST_EVENT = CALM.plusMinutes(4).plusSeconds(3 * 30);
 
   private static Disruptions disruptions;
 
@@ -53,7 +61,9 @@ abstract class FailingMastersContract extends KindsContractTest {
       new ToleratedFailures(() -> disruptions.phase());
 
   static void begin(Disruptions.Event... inTurn) {
-    disruptions = Disruptions.of(CALM, inTurn);
+    disruptions =
+        Disruptions.of(
+            CALM, () -> TOLERATED_FAILURES.hasDisruptedTestOlderThan(LONGEST_DISRUPTION), inTurn);
   }
 
   /** Stops the failures. Call it before closing the deployment. */

@@ -1,24 +1,28 @@
 package io.holdfast.lock.redis.contract;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.platform.commons.support.AnnotationSupport.isAnnotated;
 
 import io.holdfast.lock.BackendException;
 import io.holdfast.lock.LeaseLostException;
 import io.holdfast.lock.LockUnavailableException;
 import io.holdfast.lock.ReleaseResult;
-import io.holdfast.lock.contract.CapacityChangeContract;
-import io.holdfast.lock.contract.LatchContract;
+import io.holdfast.lock.contract.UndoneByFailover;
 import io.micrometer.core.instrument.Measurement;
 import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntSupplier;
 import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.BeforeEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.TestExecutionExceptionHandler;
@@ -28,11 +32,11 @@ import org.slf4j.LoggerFactory;
 /**
  * Tolerates a failed test if there was a disruption and a client reported it as docs/operations.md
  * describes: by an exception, a result or in its meters. A failure that was not reported, or
- * without a disruption, still fails the test. Only latches and changes of a capacity need no
- * report: they do not wait for replicas, so a failover can undo them, as docs/locks.md says. Tests
- * run concurrently, so each has its own record of clients.
+ * without a disruption, still fails the test. Only tests marked {@link UndoneByFailover} need no
+ * report. Tests run concurrently, so each has its own record of clients.
  */
-final class ToleratedFailures implements BeforeEachCallback, TestExecutionExceptionHandler {
+final class ToleratedFailures
+    implements BeforeEachCallback, AfterEachCallback, TestExecutionExceptionHandler {
 
   private static final Logger LOG = LoggerFactory.getLogger(ToleratedFailures.class);
 
@@ -43,13 +47,16 @@ final class ToleratedFailures implements BeforeEachCallback, TestExecutionExcept
   private static final List<Class<? extends Exception>> REPORTED_EXCEPTIONS =
       List.of(LockUnavailableException.class, LeaseLostException.class, BackendException.class);
 
-  /** The phase in which a test began, and the meters of the clients that it has opened. */
-  private record TestRun(int firstPhase, List<MeterRegistry> clients) {}
+  /**
+   * The phase and the time at which a test began, and the meters of the clients that it has opened.
+   */
+  private record TestRun(int firstPhase, long startNanos, List<MeterRegistry> clients) {}
 
   /** Inherited by the threads that run a test's methods, and by those that the test starts. */
   private static final ThreadLocal<TestRun> CURRENT = new InheritableThreadLocal<>();
 
   private final IntSupplier phase;
+  private final Map<String, TestRun> running = new ConcurrentHashMap<>();
   private final AtomicInteger tests = new AtomicInteger();
   private final AtomicInteger tolerated = new AtomicInteger();
 
@@ -72,24 +79,42 @@ final class ToleratedFailures implements BeforeEachCallback, TestExecutionExcept
   @Override
   public void beforeEach(ExtensionContext context) {
     tests.incrementAndGet();
-    CURRENT.set(new TestRun(phase.getAsInt(), new CopyOnWriteArrayList<>()));
+    TestRun test = new TestRun(phase.getAsInt(), System.nanoTime(), new CopyOnWriteArrayList<>());
+    CURRENT.set(test);
+    running.put(context.getUniqueId(), test);
+  }
+
+  @Override
+  public void afterEach(ExtensionContext context) {
+    running.remove(context.getUniqueId());
+  }
+
+  /** Returns whether a disrupted test with registered clients has been running for that long. */
+  boolean hasDisruptedTestOlderThan(Duration age) {
+    return running.values().stream()
+        .filter(test -> !test.clients().isEmpty() && wasDisrupted(test))
+        .anyMatch(test -> System.nanoTime() - test.startNanos() > age.toNanos());
+  }
+
+  private boolean wasDisrupted(TestRun test) {
+    return test.firstPhase() % 2 == 1 || phase.getAsInt() != test.firstPhase();
   }
 
   @Override
   public void handleTestExecutionException(ExtensionContext context, Throwable failure)
       throws Throwable {
     TestRun test = CURRENT.get();
-    boolean wasDisrupted = test.firstPhase() % 2 == 1 || phase.getAsInt() != test.firstPhase();
     List<String> reported =
         test.clients().stream()
             .flatMap(one -> one.getMeters().stream())
             .filter(ToleratedFailures::indicatesFailure)
             .map(meter -> meter.getId().toString())
             .toList();
-    Object contract = context.getRequiredTestInstance();
     boolean mayBeUndone =
-        contract instanceof LatchContract || contract instanceof CapacityChangeContract;
-    if (!wasDisrupted || (reported.isEmpty() && !isReportedFailure(failure) && !mayBeUndone)) {
+        isAnnotated(context.getTestMethod(), UndoneByFailover.class)
+            || isAnnotated(context.getTestClass(), UndoneByFailover.class);
+    if (!wasDisrupted(test)
+        || (reported.isEmpty() && !isReportedFailure(failure) && !mayBeUndone)) {
       throw failure;
     }
     LOG.warn("{} is tolerated: {}; {}", context.getDisplayName(), failure, reported);
