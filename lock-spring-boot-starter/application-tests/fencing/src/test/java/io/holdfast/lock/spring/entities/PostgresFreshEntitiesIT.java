@@ -13,7 +13,7 @@ import org.springframework.test.context.TestPropertySource;
 
 /** Runs the contracts on a real PostgreSQL server. */
 @DisplayName("[postgresql]")
-@Tag("ci")
+@Tag("slow")
 @EnabledIf(
     value = "io.holdfast.lock.fencing.PostgresCluster#isAvailable",
     disabledReason = "PostgreSQL is not installed")
