@@ -19,6 +19,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestInstance.Lifecycle;
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.TestInstance.Lifecycle;
 /** Which moves the builders accept. */
 @DisplayName("[embedded]")
 @TestInstance(Lifecycle.PER_CLASS)
+@Tag("ci")
 class MoveStartupIT {
 
   private final List<InMemoryRedis> servers =

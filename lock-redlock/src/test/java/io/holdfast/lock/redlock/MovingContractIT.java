@@ -251,6 +251,7 @@ class MovingContractIT {
   }
 
   @Nested
+  @Tag("ci")
   class MovingThenOld extends WithoutNewClients {
     MovingThenOld() {
       super(1, 1, State.MOVING, State.OLD);
