@@ -58,7 +58,7 @@ abstract class FailingMastersContract extends KindsContractTest {
 
   @RegisterExtension
   static final ToleratedFailures TOLERATED_FAILURES =
-      new ToleratedFailures(() -> disruptions.phase());
+      ToleratedFailures.ofFailingMasters(() -> disruptions.phase());
 
   static void begin(Disruptions.Event... inTurn) {
     disruptions =

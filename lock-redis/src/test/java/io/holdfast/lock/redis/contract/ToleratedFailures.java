@@ -56,17 +56,28 @@ final class ToleratedFailures
   private static final ThreadLocal<TestRun> CURRENT = new InheritableThreadLocal<>();
 
   private final IntSupplier phase;
+  private final boolean mastersFail;
   private final Map<String, TestRun> running = new ConcurrentHashMap<>();
   private final AtomicInteger tests = new AtomicInteger();
   private final AtomicInteger tolerated = new AtomicInteger();
 
+  private ToleratedFailures(IntSupplier phase, boolean mastersFail) {
+    this.phase = phase;
+    this.mastersFail = mastersFail;
+  }
+
   /**
-   * Creates the extension for tests with disruptions.
+   * Returns the extension for tests during which masters fail.
    *
    * @param phase changes whenever an event begins or ends, and is odd during an event
    */
-  ToleratedFailures(IntSupplier phase) {
-    this.phase = phase;
+  static ToleratedFailures ofFailingMasters(IntSupplier phase) {
+    return new ToleratedFailures(phase, true);
+  }
+
+  /** Like {@link #ofFailingMasters}, but only an unconfirmed release excuses a failed test. */
+  static ToleratedFailures ofUnconfirmedReleases(IntSupplier phase) {
+    return new ToleratedFailures(phase, false);
   }
 
   /** Returns the meter registry for a new client of the current test. */
@@ -107,14 +118,15 @@ final class ToleratedFailures
     List<String> reported =
         test.clients().stream()
             .flatMap(one -> one.getMeters().stream())
-            .filter(ToleratedFailures::indicatesFailure)
+            .filter(this::indicatesFailure)
             .map(meter -> meter.getId().toString())
             .toList();
     boolean mayBeUndone =
         isAnnotated(context.getTestMethod(), UndoneByFailover.class)
             || isAnnotated(context.getTestClass(), UndoneByFailover.class);
-    if (!wasDisrupted(test)
-        || (reported.isEmpty() && !isReportedFailure(failure) && !mayBeUndone)) {
+    boolean isExcused =
+        !reported.isEmpty() || (mastersFail && (isReportedFailure(failure) || mayBeUndone));
+    if (!wasDisrupted(test) || !isExcused) {
       throw failure;
     }
     LOG.warn("{} is tolerated: {}; {}", context.getDisplayName(), failure, reported);
@@ -131,8 +143,9 @@ final class ToleratedFailures
     assertThat(failed).as("tolerated failures in %s tests", all).isLessThanOrEqualTo(1 + all / 5);
   }
 
-  private static boolean indicatesFailure(Meter meter) {
-    return meter.getId().getTags().stream().anyMatch(tag -> FAILURE_TAGS.contains(tag.getValue()))
+  private boolean indicatesFailure(Meter meter) {
+    Set<String> tags = mastersFail ? FAILURE_TAGS : Set.of("unconfirmed");
+    return meter.getId().getTags().stream().anyMatch(tag -> tags.contains(tag.getValue()))
         && StreamSupport.stream(meter.measure().spliterator(), false)
                 .mapToDouble(Measurement::getValue)
                 .sum()

@@ -77,9 +77,13 @@ public abstract class RedisContract extends KindsContractTest {
   }
 
   public static LockClient clientOfCluster(List<String> uris) {
+    return builderOfCluster(uris).connect();
+  }
+
+  public static RedisLocks.Builder builderOfCluster(List<String> uris) {
     RedisLocks.Builder builder = patient().cluster().connectTimeout(Duration.ofMinutes(1));
     uris.forEach(builder::uri);
-    return builder.connect();
+    return builder;
   }
 
   public static void deleteAt(String uri, LockType type, String lockName) {
