@@ -24,43 +24,11 @@
     <dependency>
       <groupId>io.holdfast</groupId>
       <artifactId>lock-redlock</artifactId>
-      <exclusions>
-        <exclusion>
-          <!-- Lettuce before 6.7 would switch to it, also for the application's own connections. -->
-          <groupId>io.netty</groupId>
-          <artifactId>netty-resolver-dns</artifactId>
-        </exclusion>
-        <exclusion>
-          <!-- It is named below, because later versions need that resolver. -->
-          <groupId>io.lettuce</groupId>
-          <artifactId>lettuce-core</artifactId>
-        </exclusion>
-      </exclusions>
     </dependency>
     <dependency>
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-starter</artifactId>
-      <version>${boot.baseline.version}</version>
-    </dependency>
-    <dependency>
-      <groupId>io.lettuce</groupId>
-      <artifactId>lettuce-core</artifactId>
-      <version>${lettuce.baseline.version}</version>
-      <!-- lock-redis brings these, with their security fixes. -->
-      <exclusions>
-        <exclusion>
-          <groupId>io.netty</groupId>
-          <artifactId>netty-common</artifactId>
-        </exclusion>
-        <exclusion>
-          <groupId>io.netty</groupId>
-          <artifactId>netty-handler</artifactId>
-        </exclusion>
-        <exclusion>
-          <groupId>io.netty</groupId>
-          <artifactId>netty-transport</artifactId>
-        </exclusion>
-      </exclusions>
+      <version>${boot.version}</version>
     </dependency>
   </dependencies>
 

@@ -24,12 +24,13 @@
     </rerun.tests>
     <rerun.integration-tests>PostgresMistakesIT</rerun.integration-tests>
     <boot.version>${boot.oldest.version}</boot.version>
-    <lettuce.version>6.5.5.RELEASE</lettuce.version>
-    <jedis.version>5.2.0</jedis.version>
-    <logback.version>1.5.18</logback.version>
-    <micrometer.version>1.15.0</micrometer.version>
-    <reactor.version>3.7.6</reactor.version>
-    <mybatis-spring.version>3.0.5</mybatis-spring.version>
+    <lettuce.version>6.8.1.RELEASE</lettuce.version>
+    <jedis.version>7.0.0</jedis.version>
+    <junit.version>6.0.1</junit.version>
+    <logback.version>1.5.21</logback.version>
+    <micrometer.version>1.16.0</micrometer.version>
+    <netty.version>4.2.7.Final</netty.version>
+    <reactor.version>3.8.0</reactor.version>
   </properties>
 
   <profiles>

@@ -38,8 +38,6 @@ import org.springframework.util.MimeType;
  * their forced release if the access of the endpoint is unrestricted. Each attempt to release a
  * lock is logged with the name of the operator, and published as an audit event.
  *
- * <p>Optional parameters have two annotations: Spring Boot 3 reads Spring's, and Boot 4 JSpecify's.
- *
  * <p>To release a lock that is not a mutex, send {@code DELETE
  * /actuator/locks?name=...&type=...&owner=...}. With WebFlux and Spring Security, the page's button
  * needs an exemption from CSRF protection.
@@ -98,13 +96,13 @@ final class LocksEndpointWebExtension {
    */
   @ReadOperation
   WebEndpointResponse<?> locks(
-      @org.springframework.lang.Nullable @Nullable String all,
-      @org.springframework.lang.Nullable @Nullable String html,
-      @org.springframework.lang.Nullable @Nullable String jobs,
-      @org.springframework.lang.Nullable @Nullable String prefix,
-      @org.springframework.lang.Nullable @Nullable Integer limit,
-      @org.springframework.lang.Nullable @Nullable String filter,
-      @org.springframework.lang.Nullable @Nullable String contended) {
+      @Nullable String all,
+      @Nullable String html,
+      @Nullable String jobs,
+      @Nullable String prefix,
+      @Nullable Integer limit,
+      @Nullable String filter,
+      @Nullable String contended) {
     if (isOn(html)) {
       return new WebEndpointResponse<>(page.content(), WebEndpointResponse.STATUS_OK, HTML);
     }
@@ -167,8 +165,8 @@ final class LocksEndpointWebExtension {
   WebEndpointResponse<ForceReleaseDescriptor> forceReleaseOf(
       SecurityContext security,
       String name,
-      @org.springframework.lang.Nullable @Nullable LockType type,
-      @org.springframework.lang.Nullable @Nullable String owner) {
+      @Nullable LockType type,
+      @Nullable String owner) {
     LockType released = type == null ? LockType.MUTEX : type;
     return release(security, released, name, admin -> admin.forceRelease(released, name, owner));
   }

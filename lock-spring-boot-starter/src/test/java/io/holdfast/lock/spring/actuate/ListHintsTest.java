@@ -17,7 +17,7 @@ class ListHintsTest {
 
     assertThat(
             RuntimeHintsPredicates.reflection()
-                .onMethod(LockListDescriptor.HolderDescriptor.class, "owner"))
+                .onMethodInvocation(LockListDescriptor.HolderDescriptor.class, "owner"))
         .accepts(hints);
   }
 }

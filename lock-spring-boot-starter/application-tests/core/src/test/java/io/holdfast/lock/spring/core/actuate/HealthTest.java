@@ -4,8 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.holdfast.lock.LockClient;
-import io.holdfast.lock.spring.actuate.LockHealthOfBootFourAutoConfiguration;
-import io.holdfast.lock.spring.actuate.LockHealthOfBootThreeAutoConfiguration;
+import io.holdfast.lock.spring.actuate.LockHealthAutoConfiguration;
 import io.holdfast.lock.spring.core.LockFixture;
 import io.holdfast.server.embedded.InMemoryRedis;
 import io.holdfast.server.testing.RespClient;
@@ -46,8 +45,7 @@ class HealthTest extends LockFixture {
     return bare()
         .withConfiguration(
             AutoConfigurations.of(
-                LockHealthOfBootThreeAutoConfiguration.class,
-                LockHealthOfBootFourAutoConfiguration.class))
+                LockHealthAutoConfiguration.class))
         .withPropertyValues(properties);
   }
 

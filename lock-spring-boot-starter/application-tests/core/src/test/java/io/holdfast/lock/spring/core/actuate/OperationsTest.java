@@ -3,8 +3,7 @@ package io.holdfast.lock.spring.core.actuate;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.lock.spring.DistributedLock;
-import io.holdfast.lock.spring.actuate.LockHealthOfBootFourAutoConfiguration;
-import io.holdfast.lock.spring.actuate.LockHealthOfBootThreeAutoConfiguration;
+import io.holdfast.lock.spring.actuate.LockHealthAutoConfiguration;
 import io.holdfast.lock.spring.core.LockFixture;
 import io.holdfast.server.embedded.InMemoryRedis;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -84,8 +83,7 @@ class OperationsTest extends LockFixture {
     return bare()
         .withConfiguration(
             AutoConfigurations.of(
-                LockHealthOfBootThreeAutoConfiguration.class,
-                LockHealthOfBootFourAutoConfiguration.class))
+                LockHealthAutoConfiguration.class))
         .withPropertyValues(
             "holdfast.lock.redlock.nodes=%s,%s,%s".formatted(redis().uri(), b.uri(), c.uri()),
             "holdfast.lock.redlock.delayed-restart=no-node");

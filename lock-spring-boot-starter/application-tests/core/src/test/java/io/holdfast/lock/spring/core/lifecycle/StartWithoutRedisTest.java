@@ -6,8 +6,7 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import io.holdfast.lock.DistributedLock;
 import io.holdfast.lock.LockClient;
 import io.holdfast.lock.LockUnavailableException;
-import io.holdfast.lock.spring.actuate.LockHealthOfBootFourAutoConfiguration;
-import io.holdfast.lock.spring.actuate.LockHealthOfBootThreeAutoConfiguration;
+import io.holdfast.lock.spring.actuate.LockHealthAutoConfiguration;
 import io.holdfast.lock.spring.core.LockFixture;
 import io.holdfast.server.embedded.InMemoryRedis;
 import io.holdfast.server.testing.FreePort;
@@ -62,8 +61,7 @@ class StartWithoutRedisTest extends LockFixture {
     return bare()
         .withConfiguration(
             AutoConfigurations.of(
-                LockHealthOfBootThreeAutoConfiguration.class,
-                LockHealthOfBootFourAutoConfiguration.class))
+                LockHealthAutoConfiguration.class))
         .withBean(Work.class)
         .withPropertyValues("holdfast.lock.redis.uri=redis://127.0.0.1:" + port)
         .withPropertyValues(properties);

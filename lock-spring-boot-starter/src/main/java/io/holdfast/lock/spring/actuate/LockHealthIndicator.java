@@ -13,57 +13,57 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
+import org.springframework.boot.health.contributor.Health;
+import org.springframework.boot.health.contributor.HealthIndicator;
+import org.springframework.boot.health.contributor.Status;
 
 /**
  * Reports whether locks can be acquired now. A quorum is up while a majority of its nodes would
  * grant a lock. Any other deployment is up while all of its masters would.
- *
- * @param state whether locks can be acquired
- * @param details human-readable details
  */
-record LockHealth(State state, Map<String, @Nullable Object> details) {
-
-  enum State {
-    UP,
-    DOWN,
-    /** Redis replied, but does not permit the check, so it is unknown whether it grants locks. */
-    UNKNOWN
-  }
+final class LockHealthIndicator implements HealthIndicator {
 
   private static final String PROBE = "health";
 
-  /** Gets the client only now, because a lazy application creates all indicators at its start. */
-  static LockHealth of(Supplier<LockClient> bean) {
-    Map<String, @Nullable Object> details = new LinkedHashMap<>();
-    try {
-      return new LockHealth(check(bean.get(), details), details);
-    } catch (LockUnavailableException e) {
-      boolean isRefused = e.getCause() instanceof BackendException cause && !cause.isRetryable();
-      Throwable reason = e.getCause() == null ? e : e.getCause();
-      details.put("error", "" + reason.getMessage());
-      return new LockHealth(isRefused ? State.UNKNOWN : State.DOWN, details);
-    } catch (RuntimeException e) {
-      details.put("error", "" + e.getMessage());
-      return new LockHealth(State.DOWN, details);
-    }
+  private final Supplier<LockClient> bean;
+
+  /** Gets the client later, because a lazy application creates all indicators at its start. */
+  LockHealthIndicator(Supplier<LockClient> bean) {
+    this.bean = bean;
   }
 
-  private static State check(LockClient client, Map<String, @Nullable Object> details) {
+  @Override
+  public Health health() {
+    Health.Builder health = new Health.Builder();
+    try {
+      health.status(check(bean.get(), health));
+    } catch (LockUnavailableException e) {
+      // If Redis has replied, but does not permit the check, it may still grant locks.
+      boolean isRefused = e.getCause() instanceof BackendException cause && !cause.isRetryable();
+      Throwable reason = e.getCause() == null ? e : e.getCause();
+      health.status(isRefused ? Status.UNKNOWN : Status.DOWN);
+      health.withDetail("error", "" + reason.getMessage());
+    } catch (RuntimeException e) {
+      health.down().withDetail("error", "" + e.getMessage());
+    }
+    return health.build();
+  }
+
+  private static Status check(LockClient client, Health.Builder health) {
     ifVisible(client)
         .flatMap(MovingBackend::previousAddressOf)
-        .ifPresent(address -> details.put("movingFrom", address));
+        .ifPresent(address -> health.withDetail("movingFrom", address));
     if (client instanceof RedLockClient quorum) {
       QuorumStatus status = quorum.status();
-      describe(status, details);
+      describe(status, health);
       if (!status.isServing()) {
-        return State.DOWN;
+        return Status.DOWN;
       }
       checkOf(client).ifPresent(HealthCheck::run);
     } else {
       checkOf(client).ifPresentOrElse(HealthCheck::run, () -> client.admin().inspect(PROBE));
     }
-    return State.UP;
+    return Status.UP;
   }
 
   private static Optional<HealthCheck> checkOf(LockClient client) {
@@ -79,15 +79,15 @@ record LockHealth(State state, Map<String, @Nullable Object> details) {
     }
   }
 
-  private static void describe(QuorumStatus status, Map<String, @Nullable Object> details) {
-    details.put("voting", status.voting());
-    details.put("quorum", status.quorum());
+  private static void describe(QuorumStatus status, Health.Builder health) {
+    health.withDetail("voting", status.voting());
+    health.withDetail("quorum", status.quorum());
     Map<String, String> nodes = new LinkedHashMap<>();
     for (NodeStatus node : status.nodes()) {
       nodes.put(
           node.address(),
           node.detail().isEmpty() ? node.state().name() : node.state() + ": " + node.detail());
     }
-    details.put("nodes", nodes);
+    health.withDetail("nodes", nodes);
   }
 }
