@@ -2,15 +2,12 @@ package io.holdfast.lock.spring.autoconfigure;
 
 import io.holdfast.lock.engine.DefaultLockClient;
 import io.holdfast.lock.spring.internal.advice.ClientBeans;
-import io.holdfast.lock.spring.internal.classpath.OptionalClasses;
+import io.holdfast.lock.spring.internal.transaction.CurrentRequest;
 import io.holdfast.lock.spring.internal.transaction.Getters;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.Lifecycle;
-import org.springframework.web.context.request.RequestAttributes;
-import org.springframework.web.context.request.RequestContextHolder;
-import org.springframework.web.context.request.ServletRequestAttributes;
 
 /**
  * Limits how many threads of a servlet container wait for locks. Applies to each lock client that
@@ -54,7 +51,7 @@ final class DefaultWaitLimitProcessor implements BeanPostProcessor {
 
   /** Returns null on a thread that no other request needs. */
   private @Nullable Object currentRequest() {
-    Object request = Requests.current();
+    Object request = CurrentRequest.get();
     return request != null && serverThreads().limits(Thread.currentThread()) ? request : null;
   }
 
@@ -69,28 +66,5 @@ final class DefaultWaitLimitProcessor implements BeanPostProcessor {
       }
     }
     return threads;
-  }
-
-  /** Loaded only in a web application, because it needs Spring's web module. */
-  private static final class Requests {
-
-    private static final @Nullable Class<?> WRAPPER =
-        OptionalClasses.find("jakarta.servlet.ServletRequestWrapper");
-
-    /**
-     * Returns the container's own object, because filters, the servlet and each forward see other
-     * attributes and wrappers for the same request.
-     */
-    static @Nullable Object current() {
-      RequestAttributes attributes = RequestContextHolder.getRequestAttributes();
-      if (WRAPPER == null || !(attributes instanceof ServletRequestAttributes)) {
-        return attributes;
-      }
-      Object request = attributes.resolveReference(RequestAttributes.REFERENCE_REQUEST);
-      while (WRAPPER.isInstance(request)) {
-        request = Getters.get(request, "getRequest");
-      }
-      return request;
-    }
   }
 }

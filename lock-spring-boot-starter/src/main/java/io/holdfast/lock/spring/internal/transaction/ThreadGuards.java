@@ -3,6 +3,7 @@ package io.holdfast.lock.spring.internal.transaction;
 import io.holdfast.lock.LeaseLostException;
 import io.holdfast.lock.engine.runtime.CallerListener.Guard;
 import io.holdfast.lock.engine.runtime.ValidLeases;
+import java.lang.ref.WeakReference;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BooleanSupplier;
@@ -11,16 +12,34 @@ import org.jspecify.annotations.Nullable;
 /** The guards of the mutexes and write locks that one thread has acquired in code. */
 public final class ThreadGuards {
 
+  /**
+   * A guard, and the web request that has acquired its lease.
+   *
+   * @param request null outside a request
+   */
+  private record Entry(Guard guard, @Nullable WeakReference<Object> request) {
+
+    boolean hasEnded() {
+      return guard.hasEnded();
+    }
+
+    /** A fixed lease guards the next transaction, unless that belongs to another request. */
+    void onBegin(@Nullable Object current, BooleanSupplier isCompleted) {
+      boolean isOwn = request == null || (current != null && request.refersTo(current));
+      guard.onBegin(isOwn ? isCompleted : () -> true);
+    }
+  }
+
   /** Has no value without a guard, so that a pooled thread does not keep the application. */
   private static final ThreadLocal<@Nullable ThreadGuards> CURRENT = new ThreadLocal<>();
 
   private static final int MIN_SWEEP_SIZE = 16;
 
   /** The guards that the next transaction has to call. The oldest is first. */
-  private final List<Guard> guards = new ArrayList<>(2);
+  private final List<Entry> guards = new ArrayList<>(2);
 
   /** The older guards, which have seen a commit. They need no call while no lease is lost. */
-  private final List<Guard> checked = new ArrayList<>();
+  private final List<Entry> checked = new ArrayList<>();
 
   private ValidLeases ofChecked = new ValidLeases();
 
@@ -35,7 +54,8 @@ public final class ThreadGuards {
       thread = new ThreadGuards();
       CURRENT.set(thread);
     }
-    thread.guards.add(guard);
+    Object request = CurrentRequest.get();
+    thread.guards.add(new Entry(guard, request == null ? null : new WeakReference<>(request)));
     if (thread.guards.size() + thread.checked.size() > thread.sweepSize) {
       thread.sweep();
     }
@@ -55,16 +75,17 @@ public final class ThreadGuards {
     removeIfEmpty();
   }
 
-  private static void dropNewest(List<Guard> some) {
-    while (!some.isEmpty() && some.get(some.size() - 1).hasEnded()) {
-      some.remove(some.size() - 1);
+  private static void dropNewest(List<Entry> some) {
+    while (!some.isEmpty() && some.getLast().hasEnded()) {
+      some.removeLast();
     }
   }
 
   static void onBegin(BooleanSupplier isCompleted) {
     ThreadGuards thread = CURRENT.get();
     if (thread != null) {
-      thread.guards.forEach(guard -> guard.onBegin(isCompleted));
+      Object request = CurrentRequest.get();
+      thread.guards.forEach(entry -> entry.onBegin(request, isCompleted));
     }
   }
 
@@ -80,9 +101,9 @@ public final class ThreadGuards {
       thread.ofChecked = new ValidLeases();
     }
     LeaseLostException first = null;
-    for (Guard guard : thread.guards) {
+    for (Entry entry : thread.guards) {
       try {
-        guard.beforeCommit();
+        entry.guard.beforeCommit();
       } catch (LeaseLostException loss) {
         first = first == null ? loss : first;
       }
@@ -94,10 +115,10 @@ public final class ThreadGuards {
   }
 
   private void markAsChecked() {
-    for (Guard guard : guards) {
-      if (!guard.hasEnded()) {
-        guard.addTo(ofChecked);
-        checked.add(guard);
+    for (Entry entry : guards) {
+      if (!entry.hasEnded()) {
+        entry.guard.addTo(ofChecked);
+        checked.add(entry);
       }
     }
     guards.clear();
@@ -105,8 +126,8 @@ public final class ThreadGuards {
   }
 
   private void sweep() {
-    guards.removeIf(Guard::hasEnded);
-    checked.removeIf(Guard::hasEnded);
+    guards.removeIf(Entry::hasEnded);
+    checked.removeIf(Entry::hasEnded);
     sweepSize = Math.max(MIN_SWEEP_SIZE, 2 * (guards.size() + checked.size()));
     removeIfEmpty();
   }
