@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Named.named;
 
 import io.holdfast.lock.Lease;
 import io.holdfast.lock.spring.entities.Model.Address;
+import io.holdfast.lock.spring.entities.Model.Balance;
 import io.holdfast.lock.spring.entities.Model.Card;
 import io.holdfast.lock.spring.entities.Model.Coin;
 import io.holdfast.lock.spring.entities.Model.Document;
@@ -19,6 +20,7 @@ import io.holdfast.lock.spring.entities.Model.Seat;
 import io.holdfast.lock.spring.entities.Model.Share;
 import io.holdfast.lock.spring.entities.Model.ShareId;
 import io.holdfast.lock.spring.entities.Model.Stamp;
+import io.holdfast.lock.spring.entities.Model.Vote;
 import io.holdfast.lock.spring.entities.Model.Voucher;
 import io.holdfast.lock.spring.entities.Model.Wallet;
 import io.holdfast.lock.spring.entities.WalletApplication.Way;
@@ -56,7 +58,7 @@ import org.springframework.orm.jpa.EntityManagerProxy;
  * What happens to each kind of data that a request has loaded before its lock, if another holder
  * has changed the rows.
  */
-abstract class FreshEntitiesContract extends WithoutRivalContract {
+abstract class FreshEntitiesContract extends DetachedEntitiesContract {
 
   @ParameterizedTest
   @MethodSource("lookups")
@@ -122,12 +124,9 @@ abstract class FreshEntitiesContract extends WithoutRivalContract {
                 jpa.unwrap(Session.class).createSelectionQuery(all, Wallet.class).uniqueResult()));
   }
 
-  @Test
-  @SuppressWarnings({
-    "deprecation",
-    "removal"
-  }) // Applications use it, and Hibernate 6 has no other way.
-  void lookup_byNaturalId_seesTheChangedRow() throws Exception {
+  @ParameterizedTest
+  @MethodSource("io.holdfast.lock.spring.entities.HibernateLookups#all")
+  void eachMethodOfHibernate_seesTheChangedRow(Function<Session, Page> lookup) throws Exception {
     save(new Page());
 
     inRequest(() -> {
@@ -135,8 +134,107 @@ abstract class FreshEntitiesContract extends WithoutRivalContract {
       meanwhile(() -> entities.find(Page.class, 0).words = 5);
       Session session = entities.unwrap(Session.class);
 
-      locked.run(
-          () -> assertThat(session.bySimpleNaturalId(Page.class).load(0).words).isEqualTo(5));
+      locked.run(() -> assertThat(lookup.apply(session).words).isEqualTo(5));
+    });
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "SELECT * FROM person WHERE id = 2 FOR UPDATE",
+        "select id, name as name, hidden from person where id = 2",
+        "SELECT p.* FROM wallet w JOIN person p ON p.id = w.id + 1"
+      })
+  void nativeQuery_ofPlainColumns_seesTheChangedRow(String sql) throws Exception {
+    inRequest(() -> {
+      Person early = entities.find(Person.class, 2);
+      meanwhile(() -> entities.find(Person.class, 2).name = "new");
+      locked.run(() -> entities.createNativeQuery(sql, Person.class).getSingleResult());
+
+      assertThat(early.name).isEqualTo("new");
+    });
+  }
+
+  @Test
+  void view_ofAChangedRow_isSeen() throws Exception {
+    inRequest(() -> {
+      entities.find(Balance.class, 1);
+      meanwhile(wallet -> wallet.balance = 5);
+
+      locked.run(() -> assertThat(all(Balance.class).getFirst().amount).isEqualTo(5));
+    });
+  }
+
+  @Test
+  void view_ofAChangedRow_withAMaskedValue_isRefused() throws Exception {
+    inRequest(() -> {
+      entities.find(Balance.class, 1).note = "****";
+      meanwhile(wallet -> wallet.note = "new");
+
+      assertRefused("Balance#1 has an unsaved change", () -> locked.run(() -> all(Balance.class)));
+    });
+  }
+
+  @ParameterizedTest
+  @ValueSource(classes = {Share.class, Vote.class})
+  void parent_inACompositeId_isSeen(Class<?> child) throws Exception {
+    saveSharesAndSeats();
+    meanwhile(() -> jdbc.update("INSERT INTO vote (person_id, ballot) VALUES (2, 0)"));
+
+    inRequest(() -> {
+      Person early = entities.find(Person.class, 2);
+      meanwhile(() -> entities.find(Person.class, 2).name = "new");
+      locked.run(() -> all(child));
+
+      assertThat(early.name).isEqualTo("new");
+    });
+  }
+
+  @Test
+  void children_ofAParentWhoseRowHasChanged_areSeen() throws Exception {
+    inRequest(() -> {
+      Hibernate.initialize(wallet().coins);
+      meanwhile(wallet -> wallet.balance = 1 + (wallet.coins.get(1).amount = 7));
+
+      locked.run(() ->
+          assertThat(entities.find(Coin.class, 1).wallet.coins)
+              .extracting("amount")
+              .containsExactly(1, 7));
+    });
+  }
+
+  @Test
+  void newChild_ofAParentWhoseRowHasChanged_isRefusedAtEachAttempt() throws Exception {
+    inRequest(() -> {
+      Hibernate.initialize(wallet().coins);
+      meanwhile(wallet -> wallet.balance = addCoin(wallet, 3).amount);
+      Runnable findChild = () -> entities.find(Coin.class, 1);
+
+      assertRefused("Wallet.coins#1", () -> locked.withoutTransaction(findChild));
+      assertRefused("Wallet.coins#1", () -> locked.withoutTransaction(findChild));
+    });
+  }
+
+  @Test
+  void lookup_afterTheCallersCommit_seesTheChangedRow_andLeavesItsCollectionsToTheNextLock()
+      throws Exception {
+    inRequest(() -> {
+      Hibernate.initialize(wallet().coins);
+      meanwhile(wallet -> wallet.balance = addCoin(wallet, 3).amount);
+
+      afterACommit(() -> locked.readOnly(() -> assertThat(wallet().balance).isEqualTo(3)));
+
+      assertRefused("Wallet.coins#1", () -> locked.run(() -> entities.find(Coin.class, 1)));
+    });
+  }
+
+  @Test
+  void lookup_underAnAnnotatedReadLock_seesTheChangedRow() throws Exception {
+    inRequest(() -> {
+      wallet();
+      meanwhile(wallet -> wallet.balance = 5);
+
+      locked.read(() -> assertThat(wallet().balance).isEqualTo(5));
     });
   }
 
@@ -210,6 +308,22 @@ abstract class FreshEntitiesContract extends WithoutRivalContract {
       meanwhile(wallet -> wallet.balance = 5);
 
       assertRefused("Wallet#1 has changed in [balance]", () -> locked.run(summarize));
+    });
+  }
+
+  @Test
+  void query_whoseResultTypeGetsAVersionedEntityWithAChangedRow_isRefused() throws Exception {
+    record Paid(Purse purse, Integer id) {}
+    save(new Purse());
+    Runnable query =
+        () -> entities.createQuery("SELECT p, p.id FROM Purse p", Paid.class).getResultList();
+
+    inRequest(() -> {
+      entities.find(Purse.class, 0);
+      locked.run(query);
+      meanwhile(() -> entities.find(Purse.class, 0).balance++);
+
+      assertRefused("Purse#0 has changed in [balance]", () -> locked.run(query));
     });
   }
 
@@ -412,12 +526,13 @@ abstract class FreshEntitiesContract extends WithoutRivalContract {
   }
 
   @Test
-  void changedRow_ofAReadOnlyEntity_isLeftAlone() throws Exception {
+  void changedRow_ofAReadOnlyEntity_isRefused() throws Exception {
     inRequest(() -> {
       entities.unwrap(Session.class).setReadOnly(wallet(), true);
+      locked.run(this::wallet);
       meanwhile(wallet -> wallet.balance = 5);
 
-      locked.run(() -> assertThat(wallet().balance).isZero());
+      assertRefused("Wallet#1 is read-only", () -> locked.run(this::wallet));
     });
   }
 
@@ -815,6 +930,32 @@ abstract class FreshEntitiesContract extends WithoutRivalContract {
   }
 
   @Test
+  void versionedEntity_getsTheStoredValues_andKeepsItsVersion() throws Exception {
+    save(new Purse());
+
+    inRequest(() -> {
+      Purse early = entities.find(Purse.class, 0);
+      meanwhile(() -> entities.find(Purse.class, 0).balance++);
+      locked.run(() -> entities.find(Purse.class, 0));
+
+      assertThat(early).extracting("balance", "version").containsExactly(1, 0);
+    });
+  }
+
+  @Test
+  void versionedEntity_whoseVersionShowsANewElement_isRefused() throws Exception {
+    save(new Purse());
+
+    inRequest(() -> {
+      Purse early = entities.find(Purse.class, 0);
+      assertThat(early.receipts).isEmpty();
+      meanwhile(() -> entities.find(Purse.class, 0).receipts.add(new Receipt()));
+
+      assertRefused("Purse.receipts#0", () -> locked.with(early, () -> {}));
+    });
+  }
+
+  @Test
   void versionedEntity_keepsItsConflict() throws Exception {
     save(new Purse());
 
@@ -1024,34 +1165,29 @@ abstract class FreshEntitiesContract extends WithoutRivalContract {
   void deletedRow_thatAVersionedEntityStillRefersTo_isRefused() throws Exception {
     inRequest(() -> {
       savePurseWithReceipt();
-      meanwhile(() -> entities.find(Purse.class, 0).receipts.clear());
+      meanwhile(() -> jdbc.update("DELETE FROM receipt"));
 
       assertRefused("Receipt#0 has been deleted", () -> locked.run(() -> all(Purse.class)));
     });
   }
 
   @Test
-  void lookup_ofAVersionedEntityOrAProxy_executesNoStatement() throws Exception {
-    save(new Purse());
-
+  void lookup_ofAProxy_executesNoStatement() throws Exception {
     inRequest(() -> {
-      Runnable lookups =
-          () -> {
-            entities.find(Purse.class, 0);
-            entities.getReference(Wallet.class, 1);
-          };
-      lookups.run();
+      entities.find(Person.class, 2);
+      Runnable lookup = () -> entities.getReference(Wallet.class, 1);
+      lookup.run();
 
-      assertThat(statementsOf(() -> locked.withoutTransaction(lookups))).isZero();
+      assertThat(statementsOf(() -> locked.withoutTransaction(lookup))).isZero();
     });
   }
 
   @Test
-  void readLockAndPermit_executeNoStatement() throws Exception {
+  void permit_executesNoStatement() throws Exception {
     inRequest(() -> {
       wallet();
 
-      assertThat(statementsOf(() -> locked.read(() -> locked.permit(this::wallet)))).isZero();
+      assertThat(statementsOf(() -> locked.permit(this::wallet))).isZero();
     });
   }
 

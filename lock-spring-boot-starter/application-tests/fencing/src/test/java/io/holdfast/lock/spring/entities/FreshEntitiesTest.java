@@ -1,15 +1,23 @@
 package io.holdfast.lock.spring.entities;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
+import io.holdfast.lock.LeaseLostException;
 import io.holdfast.lock.spring.entities.Model.Page;
 import io.holdfast.lock.spring.entities.Model.Person;
+import io.holdfast.lock.spring.entities.Model.Wallet;
+import io.holdfast.lock.spring.entities.WalletApplication.Request;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.hibernate.SessionFactory;
 import org.hibernate.stat.EntityStatistics;
+import org.hibernate.stat.Statistics;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -28,10 +36,14 @@ class FreshEntitiesTest extends FreshEntitiesContract {
   private static final int SEEDS = Boolean.getBoolean("holdfast.all") ? 3_000 : 300;
 
   /** {@code -Dentities.seed=N} plays only one request. */
+  private static int[] seeds() {
+    Integer only = Integer.getInteger("entities.seed");
+    return only == null ? IntStream.range(0, SEEDS).toArray() : new int[] {only};
+  }
+
   @Test
   void randomRequests_withoutARival_endAsWithoutLocksOrAreRefused() throws Exception {
-    Integer only = Integer.getInteger("entities.seed");
-    int[] seeds = only == null ? IntStream.range(0, SEEDS).toArray() : new int[] {only};
+    int[] seeds = seeds();
     Map<String, Integer> refusals = new TreeMap<>();
 
     for (int seed : seeds) {
@@ -48,6 +60,86 @@ class FreshEntitiesTest extends FreshEntitiesContract {
     }
 
     System.out.printf("Refusals among %s requests: %s%n", seeds.length, refusals);
+  }
+
+  @Test
+  void randomRequests_afterARivalsCommit_endAsIfTheyHadBegunAfterItOrAreRefused() throws Exception {
+    int[] seeds = seeds();
+    Map<String, Integer> refusals = new TreeMap<>();
+    List<String> wrong = new ArrayList<>();
+
+    for (int seed : seeds) {
+      RivalRequest request = new RivalRequest(this, seed);
+      RivalRequest.Result early = request.playEarly();
+      RivalRequest.Result late = request.playLate();
+      boolean isRefused = early.refusal() != null;
+      if (isRefused) {
+        refusals.merge(early.refusal(), 1, Integer::sum);
+      }
+      if (late.refusal() != null
+          || !early.seen().equals(late.seen().subList(0, early.seen().size()))
+          || !(isRefused || early.equals(late))) {
+        wrong.add("seed %s, %s: %s, not %s%n".formatted(seed, request, early.seen(), late.seen()));
+      }
+    }
+
+    System.out.printf("Refusals among %s requests with a rival: %s%n", seeds.length, refusals);
+    assertThat(wrong).isEmpty();
+    assertThat(refusals.values().stream().mapToInt(count -> count).sum())
+        .as("the refusals")
+        .isLessThanOrEqualTo(1 + seeds.length / 5);
+  }
+
+  /** The parent's formula changes with each child, and another holder changes its row once. */
+  @Test
+  void loop_thatLocksEachOf80ChildrenAndTheirTotal_readsAtMostFourRowsForEach() throws Exception {
+    jdbc.update("INSERT INTO book (id, words) VALUES (1, 0)");
+    jdbc.update(
+        "INSERT INTO page (id, code, words, book_id) SELECT x, x, 0, 1 FROM system_range(1, 80)");
+    Statistics statistics = factory.unwrap(SessionFactory.class).getStatistics();
+
+    inRequest(() -> {
+      List<Page> pages = all(Page.class);
+      meanwhile(() -> jdbc.update("UPDATE book SET words = 100"));
+      long before = statistics.getEntityLoadCount();
+      for (Page early : pages) {
+        locked.run(() -> {
+          Page page = entities.find(Page.class, early.id);
+          page.book.words += ++page.words;
+        });
+      }
+
+      assertThat(statistics.getEntityLoadCount() - before).isLessThanOrEqualTo(4 * 80);
+    });
+
+    assertThat(jdbc.queryForObject("SELECT words FROM book", Integer.class)).isEqualTo(180);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void fixedLease_ofAWebRequest_rollsBackOnlyThatRequest(boolean isSameRequest) throws Exception {
+    String name = "throttle:" + isSameRequest;
+    Request throttle =
+        () -> assertThat(locks.reentrantLock(name).tryLock(0, 1, TimeUnit.HOURS)).isTrue();
+    Runnable slowDeposit =
+        () ->
+            transaction.executeWithoutResult(status -> {
+              wallet().balance++;
+              locks.admin().forceRelease(name);
+              await().until(() -> locks.admin().localLeases().isEmpty());
+            });
+
+    if (isSameRequest) {
+      inRequest(() -> {
+        throttle.run();
+        assertThatThrownBy(slowDeposit::run).isInstanceOf(LeaseLostException.class);
+      });
+    } else {
+      inRequest(throttle);
+      inRequest(slowDeposit::run);
+    }
+
+    assertThat(stored(Wallet::balance)).isEqualTo(isSameRequest ? 0 : 1);
   }
 
   @ParameterizedTest

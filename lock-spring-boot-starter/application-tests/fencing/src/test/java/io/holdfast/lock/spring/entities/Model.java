@@ -45,12 +45,15 @@ import org.hibernate.annotations.CollectionIdJdbcTypeCode;
 import org.hibernate.annotations.Filter;
 import org.hibernate.annotations.FilterDef;
 import org.hibernate.annotations.Formula;
+import org.hibernate.annotations.Immutable;
 import org.hibernate.annotations.JdbcTypeCode;
 import org.hibernate.annotations.NaturalId;
 import org.hibernate.annotations.ParamDef;
 import org.hibernate.annotations.SQLDelete;
 import org.hibernate.annotations.SQLRestriction;
 import org.hibernate.annotations.SortNatural;
+import org.hibernate.annotations.Subselect;
+import org.hibernate.annotations.Synchronize;
 import org.hibernate.type.SqlTypes;
 
 /** Entities with each common kind of mapping. */
@@ -117,6 +120,17 @@ final class Model {
     public Summary(Wallet wallet) {
       balance = wallet.balance;
     }
+  }
+
+  /** A view of the wallets. */
+  @Entity(name = "Balance")
+  @Immutable
+  @Subselect("SELECT id, balance AS amount, note FROM wallet")
+  @Synchronize("wallet")
+  static class Balance {
+    @Id int id;
+    int amount;
+    String note;
   }
 
   /** A subclass with a table of its own. */
@@ -226,6 +240,10 @@ final class Model {
   @Entity(name = "Book")
   static class Book {
     @Id int id;
+    Integer words;
+
+    @Formula("(SELECT sum(p.words) FROM page p WHERE p.book_id = id)")
+    Integer sumOfWords;
 
     @OneToMany(mappedBy = "book", fetch = FetchType.EAGER)
     List<Page> pages = new ArrayList<>();
@@ -323,6 +341,17 @@ final class Model {
       return Objects.hash(hall, place);
     }
   }
+
+  /** An entity whose ID class contains an association. */
+  @Entity(name = "Vote")
+  @IdClass(VoteId.class)
+  static class Vote {
+    @Id @ManyToOne Person person;
+    @Id int ballot;
+  }
+
+  /** The ID of a vote. */
+  record VoteId(int person, int ballot) implements Serializable {}
 
   /** A value without {@code equals} that is stored as JSON. */
   public static class Layout implements Serializable {

@@ -328,6 +328,27 @@ class PersistenceUnitsTest {
   }
 
   @Test
+  void lookup_inAReadOnlyTransactionOfAReplica_doesNotPermitTheWrite() {
+    Unit unit = unit(routing(database(0), database(0)), RETURNS_CONNECTIONS);
+    TransactionTemplate readOnly = new TransactionTemplate(transactions);
+    readOnly.setReadOnly(true);
+
+    inRequest(() -> {
+      Receipt early = unit.receipt();
+      execute(pools.get(0), "UPDATE receipt SET amount = 5");
+      Runnable deposit =
+          () -> {
+            route = "second";
+            readOnly.execute(status -> unit.receipt());
+            route = "first";
+            inTransaction(() -> early.amount++);
+          };
+
+      WalletFixture.assertRefused("has changed in [amount]", () -> locked.run(deposit));
+    });
+  }
+
+  @Test
   void enhancedEntity_withAnImmutableParent_keepsTheParentsValues() throws Exception {
     DataSource database = database(0);
     execute(database, "CREATE TABLE tariff (id INT PRIMARY KEY, price INT) AS SELECT 1, 700");

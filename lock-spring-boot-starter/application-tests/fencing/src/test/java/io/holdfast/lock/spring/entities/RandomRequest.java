@@ -11,6 +11,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import java.util.function.Consumer;
 import java.util.regex.Matcher;
@@ -82,8 +83,7 @@ final class RandomRequest {
           block();
         }
       } catch (RuntimeException e) {
-        Matcher reason = REFUSAL.matcher(String.valueOf(e.getMessage()));
-        refusal[0] = reason.find() ? reason.group(1).replaceAll("\\S*\\$|#\\d+", "") : null;
+        refusal[0] = reasonOf(e).orElse(null);
         trace.add(e.getClass().getName());
       }
     });
@@ -94,6 +94,12 @@ final class RandomRequest {
       trace.replaceAll(line -> NOTE.matcher(line).replaceAll(""));
     }
     return new Result(steps, trace, refusal[0], hasOutdatedNotes || hasFiltered);
+  }
+
+  /** Returns the reason of Holdfast's refusal, without packages and IDs. */
+  static Optional<String> reasonOf(RuntimeException failure) {
+    Matcher reason = REFUSAL.matcher(String.valueOf(failure.getMessage()));
+    return reason.results().findFirst().map(it -> it.group(1).replaceAll("\\S*\\$|#\\d+", ""));
   }
 
   private void createRows() {

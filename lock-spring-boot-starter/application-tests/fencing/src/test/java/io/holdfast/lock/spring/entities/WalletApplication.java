@@ -12,6 +12,8 @@ import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
+import org.springframework.resilience.annotation.EnableResilientMethods;
+import org.springframework.resilience.annotation.Retryable;
 import org.springframework.transaction.annotation.Propagation;
 import org.springframework.transaction.annotation.Transactional;
 import org.springframework.transaction.support.TransactionTemplate;
@@ -24,8 +26,10 @@ import org.springframework.web.bind.annotation.RestController;
 /** A web application with Spring Boot's defaults, which include open-in-view. */
 @Configuration(proxyBeanMethods = false)
 @EnableAutoConfiguration
+@EnableResilientMethods
 @Import({
   WalletApplication.Locked.class,
+  WalletApplication.Retried.class,
   WalletApplication.Controller.class,
   WalletApplication.TaskController.class
 })
@@ -63,6 +67,12 @@ class WalletApplication {
       work.run();
     }
 
+    @DistributedLock("statement")
+    @Transactional(readOnly = true)
+    public void readOnly(Runnable work) {
+      work.run();
+    }
+
     @DistributedLock("wallet")
     public void withoutTransaction(Runnable work) {
       work.run();
@@ -92,6 +102,17 @@ class WalletApplication {
 
     @DistributedLock(name = "calls", kind = LockKind.PERMIT, permits = 2)
     public void permit(Runnable work) {
+      work.run();
+    }
+  }
+
+  /** Repeats a failed call twice, outside its lock. */
+  static class Retried {
+
+    @Retryable(maxRetries = 2, delay = 0)
+    @DistributedLock("retried")
+    @Transactional
+    public void with(Object argument, Runnable work) {
       work.run();
     }
   }

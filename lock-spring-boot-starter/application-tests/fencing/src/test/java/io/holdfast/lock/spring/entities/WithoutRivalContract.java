@@ -3,6 +3,7 @@ package io.holdfast.lock.spring.entities;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.lock.spring.entities.Model.Address;
+import io.holdfast.lock.spring.entities.Model.Balance;
 import io.holdfast.lock.spring.entities.Model.Coin;
 import io.holdfast.lock.spring.entities.Model.Person;
 import io.holdfast.lock.spring.entities.Model.Purse;
@@ -10,6 +11,7 @@ import io.holdfast.lock.spring.entities.Model.Slip;
 import io.holdfast.lock.spring.entities.Model.Stamp;
 import io.holdfast.lock.spring.entities.Model.Wallet;
 import io.holdfast.lock.spring.entities.WalletApplication.Way;
+import jakarta.persistence.EntityManager;
 import java.time.Instant;
 import org.hibernate.Session;
 import org.junit.jupiter.api.Test;
@@ -58,13 +60,40 @@ abstract class WithoutRivalContract extends DepositContract {
   }
 
   @Test
-  void maskedValue_ofAReadOnlyEntity_staysMasked() throws Exception {
+  void maskedValue_ofAReadOnlyEntity_isRefusedAndStaysMasked() throws Exception {
     inRequest(() -> {
       Person early = entities.find(Person.class, 1);
       entities.unwrap(Session.class).setReadOnly(early, true);
       early.name = "****";
 
-      locked.run(() -> assertThat(entities.find(Person.class, 1).name).isEqualTo("****"));
+      assertRefused(
+          "Person#1 is read-only", () -> locked.run(() -> entities.find(Person.class, 1)));
+      assertThat(early.name).isEqualTo("****");
+    });
+  }
+
+  @Test
+  void maskedValue_ofAnImmutableEntity_staysMasked() throws Exception {
+    inRequest(() -> {
+      entities.find(Balance.class, 1).note = "****";
+
+      locked.run(() -> assertThat(entities.find(Balance.class, 1).note).isEqualTo("****"));
+    });
+  }
+
+  @Test
+  void lazyLoading_inTheApplicationsOwnEntityManager_isLeftAlone() throws Exception {
+    inRequest(() -> {
+      wallet();
+
+      locked.run(() -> {
+        try (EntityManager own = factory.createEntityManager()) {
+          Wallet wallet = own.find(Wallet.class, 1);
+
+          assertThat(wallet.coins).hasSize(2);
+          assertThat(wallet.holder.name()).isEqualTo("person 1");
+        }
+      });
     });
   }
 
