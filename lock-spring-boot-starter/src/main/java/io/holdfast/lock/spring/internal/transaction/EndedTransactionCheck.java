@@ -30,7 +30,7 @@ public final class EndedTransactionCheck {
    * @throws IllegalStateException if the application refuses the call
    */
   public static void run(LockOperation operation, List<String> names, Supplier<Mistakes> found) {
-    if (!BegunTransaction.isAfterTheEnd()) {
+    if (!TransactionRecord.isAfterTheEnd()) {
       return;
     }
     Mistakes mistakes = found.get();
@@ -50,7 +50,9 @@ public final class EndedTransactionCheck {
     if (!(manager instanceof PlatformTransactionManager own)) {
       return manager == null;
     }
-    if (BegunTransaction.findOpen(each -> each.hasResource() && each.isJoinedBy(own)) != null) {
+    if (TransactionRecord.findOpen(
+            each -> each.begun().hasResource() && each.begun().isJoinedBy(own))
+        != null) {
       return false;
     }
     try {

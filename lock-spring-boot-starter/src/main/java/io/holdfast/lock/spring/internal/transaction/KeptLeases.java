@@ -1,5 +1,6 @@
 package io.holdfast.lock.spring.internal.transaction;
 
+import io.holdfast.lock.LeaseLostException;
 import io.holdfast.lock.spring.internal.call.SharedLease;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -20,9 +21,11 @@ public final class KeptLeases implements TransactionRecord.Part {
   private final Set<SharedLease> leases = new LinkedHashSet<>();
   private final Map<String, List<SharedLease>> byName = new HashMap<>();
 
-  /** Makes the active transaction a user of the lease. */
-  static void keep(SharedLease lease) {
-    TransactionRecord transaction = TransactionRecord.current();
+  /** The leases of the calls that could not guard the commit, because it was hidden from them. */
+  private final List<SharedLease> unguarded = new ArrayList<>(0);
+
+  /** Makes a transaction a user of the lease. */
+  static void keep(TransactionRecord transaction, SharedLease lease) {
     KeptLeases kept = transaction.part(KeptLeases.class, KeptLeases::new);
     transaction.afterCompletion(status -> {
       if (status == TransactionSynchronization.STATUS_ROLLED_BACK) {
@@ -33,6 +36,19 @@ public final class KeptLeases implements TransactionRecord.Part {
     });
     lease.join();
     kept.add(lease);
+    if (transaction.isHidden() && lease.request().operation().rollsBackOnLoss()) {
+      kept.unguarded.add(lease);
+    }
+  }
+
+  @Override
+  public void beforeCommit() {
+    for (SharedLease lease : unguarded) {
+      LeaseLostException loss = lease.loss();
+      if (loss != null) {
+        throw loss;
+      }
+    }
   }
 
   /** Returns the leases of each transaction of this thread that has any, outermost first. */
@@ -43,10 +59,9 @@ public final class KeptLeases implements TransactionRecord.Part {
         each = each.outer()) {
       KeptLeases kept = each.find(KeptLeases.class);
       if (kept != null && !kept.isEmpty()) {
-        all.add(0, kept);
+        all.addFirst(kept);
       }
     }
-    BegunTransaction.addKeptLeases(all);
     return all;
   }
 

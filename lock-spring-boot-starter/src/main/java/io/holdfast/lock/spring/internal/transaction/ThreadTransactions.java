@@ -5,11 +5,14 @@ import io.holdfast.lock.spring.internal.call.LockRequest;
 import io.holdfast.lock.spring.internal.call.SharedLease;
 import io.holdfast.lock.spring.internal.call.SharedLease.Scope;
 import io.holdfast.lock.spring.internal.checks.Mistakes;
+import io.holdfast.lock.spring.internal.method.DeclaredTransaction;
+import io.holdfast.lock.spring.internal.method.LockOperation;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
+import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /** The transactions that Spring binds to threads. */
@@ -22,15 +25,13 @@ final class ThreadTransactions implements ManagedTransactions {
 
   @Override
   public boolean mayBeOpen() {
-    return isActive() || BegunTransaction.findOpen(BegunTransaction::hasResource) != null;
+    return isActive() || TransactionRecord.findOpen(each -> each.begun().hasResource()) != null;
   }
 
   @Override
   public Scope admit(LockRequest request, @Nullable CallLease outer, Mistakes mistakes) {
     Scope scope = ManagedTransactions.super.admit(request, outer, mistakes);
-    return isActive() || BegunTransaction.hiddenFor(request.operation()) != null
-        ? scope
-        : Scope.CALL;
+    return isActive() || hiddenFor(request.operation()) != null ? scope : Scope.CALL;
   }
 
   @Override
@@ -51,12 +52,25 @@ final class ThreadTransactions implements ManagedTransactions {
 
   @Override
   public void keep(SharedLease lease) {
-    BegunTransaction hidden = BegunTransaction.hiddenFor(lease.request().operation());
+    TransactionRecord hidden = hiddenFor(lease.request().operation());
     if (hidden != null) {
-      hidden.keep(lease);
+      KeptLeases.keep(hidden, lease);
     } else if (isActive()) {
-      KeptLeases.keep(lease);
+      KeptLeases.keep(TransactionRecord.current(), lease);
     }
+  }
+
+  /** Returns the hidden transaction that commits the writes of a method; null if there is none. */
+  private static @Nullable TransactionRecord hiddenFor(LockOperation operation) {
+    DeclaredTransaction declared = operation.transaction();
+    return TransactionRecord.findOpen(each ->
+        each.isHidden()
+            && operation.isExclusive()
+            && each.begun().canWrite(/* isWriterJoining= */ false)
+            && (!TransactionRecord.isActive()
+                || (declared.joinsToWrite()
+                    && declared.manager().get() instanceof PlatformTransactionManager own
+                    && each.begun().isJoinedBy(own))));
   }
 
   @Override

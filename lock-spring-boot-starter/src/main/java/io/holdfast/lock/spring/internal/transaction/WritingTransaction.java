@@ -29,17 +29,15 @@ public record WritingTransaction(@Nullable String owner, boolean isCertain) {
 
   /** Finds one behind the transaction of another manager, such as Kafka's, which leaves it open. */
   private static @Nullable WritingTransaction hidden(boolean isWriterJoining) {
-    if (!isWriterJoining && BegunTransaction.isAfterTheEnd()) {
+    if (!isWriterJoining && TransactionRecord.isAfterTheEnd()) {
       return null;
     }
-    BegunTransaction open =
-        BegunTransaction.findOpen(each ->
-            each.hasResource()
-                && (isWriterJoining || !each.execution.isReadOnly())
-                && !TestTransactions.is(each.execution));
+    TransactionRecord open =
+        TransactionRecord.findOpen(each -> each.begun().canWrite(isWriterJoining));
     return open == null
         ? null
-        : new WritingTransaction(CallStack.asMethod(open.execution.getTransactionName()), true);
+        : new WritingTransaction(
+            CallStack.asMethod(open.begun().execution().getTransactionName()), true);
   }
 
   /**
@@ -49,7 +47,7 @@ public record WritingTransaction(@Nullable String owner, boolean isCertain) {
   private static boolean isOnlyResourceless() {
     Map<Object, Object> resources = TransactionSynchronizationManager.getResourceMap();
     return resources.keySet().stream().anyMatch(CommitGuard::isManagerWithoutDatabase)
-        && BegunTransaction.findOpen(any -> true) == null
+        && TransactionRecord.findOpen(any -> true) == null
         && resources.values().stream()
             .noneMatch(holder -> Boolean.TRUE.equals(Getters.get(holder, "isTransactionActive")));
   }

@@ -8,14 +8,12 @@
  *       {@code ReleaseCheck} an older lock that is released there.
  *   <li>{@code CommitGuard} refuses a commit after a known loss. {@code ThreadGuards} shows it the
  *       locks that a thread has acquired in code.
- *   <li>{@code BegunTransaction} shows the transactions that Spring hides: one behind that of
- *       another manager, and one that has ended, which {@code EndedTransactionCheck} keeps writers
- *       out of.
+ *   <li>{@code EndedTransactionCheck} keeps writers out of a transaction that has ended.
  * </ul>
  *
- * <p>{@code TransactionRecord} follows the suspensions and the end of a thread's transaction, and
- * keeps the state of each feature. {@code OpenConnections} finds its JDBC connections without
- * opening any, and {@code DriverConnection} reads their state.
+ * <p>{@code TransactionRecord} follows each transaction of a thread, also one that Spring hides
+ * behind that of another manager, and keeps the state of each feature. {@code OpenConnections}
+ * finds its JDBC connections without opening any, and {@code DriverConnection} reads their state.
  */
 @NullMarked
 package io.holdfast.lock.spring.internal.transaction;
