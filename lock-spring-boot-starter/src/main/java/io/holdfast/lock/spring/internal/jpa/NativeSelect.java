@@ -27,12 +27,12 @@ record NativeSelect(List<String> tables) {
 
   private static final Pattern SELECT =
       Pattern.compile(
-          "\\bselect (?:distinct (?:on \\? )?|all )?(.+?) from (.+?)"
+          "\\bselect (?:distinct (?:on \\? )?|all )?(?:top \\S+ )?(.+?) from (.+?)"
               + "(?: (?:where|group|order|limit|offset|fetch|for)\\b|$)");
 
   private static final Pattern UNION = Pattern.compile("\\bunion\\b");
   private static final Pattern COLUMN =
-      Pattern.compile("(?:(\\w+)\\.)?(\\w+|\\*)(?: (?:as )?\\2)?");
+      Pattern.compile("(?:(?:\\w+\\.)?(\\w+)\\.)?(\\w+|\\*)(?: (?:as )?\\2)?");
 
   private static final Pattern TABLE =
       Pattern.compile("(?:^|\\bjoin |, ?)([\\w.]++)(?! \\?)(?=(?: (?:as )?(\\w+))?)");

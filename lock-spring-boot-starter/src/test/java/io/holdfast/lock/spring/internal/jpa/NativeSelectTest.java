@@ -24,6 +24,8 @@ class NativeSelectTest {
         "select \"id\", `balance` from \"public\".\"account\"",
         "/* select 1 from other */ select * -- all columns\n from account where note = 'union ('",
         "with due as (select id from bill) select a.* from due join account a using (id)",
+        "select top 1 * from account",
+        "select public.account.* from public.account",
         "select distinct on (owner) * from account"
       })
   void plainColumns_ofTheTable_areALookup(String sql) {

@@ -66,6 +66,27 @@ abstract class DetachedEntitiesContract extends WithoutRivalContract {
     });
   }
 
+  /** With the version that the lookup has shown, the retry would store a second deposit. */
+  @Test
+  void retry_thatMergesAVersionedArgument_conflictsAgain() throws Exception {
+    save(new Purse());
+
+    inRequest(() -> {
+      Purse early = entities.find(Purse.class, 0);
+      meanwhile(() -> entities.find(Purse.class, 0).balance = 5);
+      Runnable deposit =
+          () -> {
+            early.balance++;
+            entities.merge(early);
+          };
+
+      assertThatThrownBy(() -> retried.with(early, deposit))
+          .isInstanceOf(OptimisticLockException.class);
+    });
+
+    assertThat(entities.find(Purse.class, 0).balance).isEqualTo(5);
+  }
+
   @Test
   void retry_thatPassesAnId_succeeds() throws Exception {
     inRequest(() -> {

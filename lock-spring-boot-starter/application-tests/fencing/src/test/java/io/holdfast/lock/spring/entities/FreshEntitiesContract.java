@@ -229,6 +229,29 @@ abstract class FreshEntitiesContract extends DetachedEntitiesContract {
   }
 
   @Test
+  void lookup_afterTheCallersCommit_isNeverRefused() throws Exception {
+    inRequest(() -> {
+      entities.unwrap(Session.class).setReadOnly(wallet(), true);
+      meanwhile(wallet -> wallet.balance = 3);
+
+      afterACommit(() -> locked.readOnly(() -> assertThat(wallet().balance).isZero()));
+    });
+  }
+
+  @Test
+  void collection_ofAParent_thatTheQueryItselfLoads_showsTheChangedRows() throws Exception {
+    String query = "FROM Coin c JOIN FETCH c.wallet w JOIN FETCH w.coins WHERE c.id = 1";
+
+    inRequest(() -> {
+      Coin sibling = entities.find(Coin.class, 2);
+      meanwhile(() -> entities.find(Coin.class, 2).amount = 20);
+      locked.run(() -> entities.createQuery(query).getResultList());
+
+      assertThat(sibling.amount).isEqualTo(20);
+    });
+  }
+
+  @Test
   void lookup_underAnAnnotatedReadLock_seesTheChangedRow() throws Exception {
     inRequest(() -> {
       wallet();
@@ -929,8 +952,9 @@ abstract class FreshEntitiesContract extends DetachedEntitiesContract {
     assertThat(entities.find(Person.class, 2)).isNotNull();
   }
 
+  /** The code may compare the version with that of an If-Match header before it acts. */
   @Test
-  void versionedEntity_getsTheStoredValues_andKeepsItsVersion() throws Exception {
+  void versionedEntity_showsTheStoredValuesAndVersion() throws Exception {
     save(new Purse());
 
     inRequest(() -> {
@@ -938,7 +962,7 @@ abstract class FreshEntitiesContract extends DetachedEntitiesContract {
       meanwhile(() -> entities.find(Purse.class, 0).balance++);
       locked.run(() -> entities.find(Purse.class, 0));
 
-      assertThat(early).extracting("balance", "version").containsExactly(1, 0);
+      assertThat(early).extracting("balance", "version").containsExactly(1, 1);
     });
   }
 

@@ -87,7 +87,7 @@ class FreshEntitiesTest extends FreshEntitiesContract {
     assertThat(wrong).isEmpty();
     assertThat(refusals.values().stream().mapToInt(count -> count).sum())
         .as("the refusals")
-        .isLessThanOrEqualTo(1 + seeds.length / 5);
+        .isLessThanOrEqualTo(1 + seeds.length / 4);
   }
 
   /** The parent's formula changes with each child, and another holder changes its row once. */

@@ -49,6 +49,8 @@ final class RivalRequest {
   /** What a step of the locked code reads. */
   private enum Source {
     ENTITY,
+    /** An entity that another step may have loaded as read-only. */
+    MAYBE_READ_ONLY,
     COLLECTION,
     COINS_OF_PARENT,
     COMPUTED_COLUMNS
@@ -95,7 +97,7 @@ final class RivalRequest {
   private boolean isExempt(Step step, boolean hasLoadedCoins, boolean isParentUnchanged) {
     return switch (step.source) {
       case ENTITY -> false;
-      case COLLECTION -> place == Place.AFTER_A_COMMIT;
+      case MAYBE_READ_ONLY, COLLECTION -> place == Place.AFTER_A_COMMIT;
       case COINS_OF_PARENT ->
           hasLoadedCoins && (isParentUnchanged || place == Place.AFTER_A_COMMIT);
       case COMPUTED_COLUMNS -> true;
@@ -187,18 +189,32 @@ final class RivalRequest {
   private List<Step> reads() {
     return List.of(
         step("wallet", () -> wallet(1).balance),
-        step("holder", () -> wallet(1).holder.name()),
-        step("all wallets", () -> sum(application.all(Wallet.class), Wallet::balance)),
+        new Step("holder", Source.MAYBE_READ_ONLY, () -> wallet(1).holder.name()),
+        new Step(
+            "all wallets",
+            Source.MAYBE_READ_ONLY,
+            () -> sum(application.all(Wallet.class), Wallet::balance)),
         step("all coins", () -> sum(application.all(Coin.class), coin -> coin.amount)),
         step("whether a coin exists", () -> coin(2) != null),
         step("parent", () -> coin(1).wallet.balance()),
         step("versioned", () -> purse().balance),
+        step("version", () -> purse().version),
         step("versioned parent", () -> ((Purse) Hibernate.unproxy(coin(1).purse)).balance),
         step("view", () -> entities.find(Balance.class, 1).amount),
         step("all of the view", () -> sum(application.all(Balance.class), each -> each.amount)),
-        step("parent in an ID", () -> application.all(Share.class).getFirst().id.person.name()),
-        step("native", () -> person("SELECT p.* FROM person p WHERE id = 2").name()),
-        step("with a read-only hint", () -> readOnly("FROM Wallet WHERE id = 2").balance()),
+        new Step(
+            "parent in an ID",
+            Source.MAYBE_READ_ONLY,
+            () -> application.all(Share.class).getFirst().id.person.name()),
+        new Step(
+            "native",
+            Source.MAYBE_READ_ONLY,
+            () -> person("SELECT p.* FROM person p WHERE id = 2").name()),
+        new Step(
+            "with a read-only hint",
+            Source.MAYBE_READ_ONLY,
+            () -> readOnly("FROM Wallet WHERE id = 2").balance()),
+        new Step("fetched siblings", Source.COINS_OF_PARENT, () -> total(withSiblings().wallet)),
         new Step("coins", Source.COLLECTION, () -> total(wallet(1))),
         new Step("tags", Source.COLLECTION, () -> wallet(1).tags.size()),
         new Step("receipts", Source.COLLECTION, () -> sum(purse().receipts, it -> it.amount + 1)),
@@ -282,6 +298,11 @@ final class RivalRequest {
         .createQuery(query, Wallet.class)
         .setHint(HibernateHints.HINT_READ_ONLY, true)
         .getSingleResult();
+  }
+
+  private Coin withSiblings() {
+    String query = "FROM Coin c JOIN FETCH c.wallet w JOIN FETCH w.coins WHERE c.id = 1";
+    return entities.createQuery(query, Coin.class).getSingleResult();
   }
 
   private Coin coin(int id) {

@@ -181,6 +181,16 @@ abstract class WithoutRivalContract extends DepositContract {
   }
 
   @Test
+  void immutableArgument_thatANativeQueryHasComputed_keepsItsValues() throws Exception {
+    inRequest(() -> {
+      String sql = "SELECT id, 50 AS amount, note FROM wallet";
+      Balance early = (Balance) entities.createNativeQuery(sql, Balance.class).getSingleResult();
+
+      locked.with(early, () -> assertThat(early.amount).isEqualTo(50));
+    });
+  }
+
+  @Test
   void entityOfANativeQuery_keepsItsValues() throws Exception {
     inRequest(() -> {
       String sql = "SELECT id, hidden, 'alias' AS name FROM person WHERE id = 2";
