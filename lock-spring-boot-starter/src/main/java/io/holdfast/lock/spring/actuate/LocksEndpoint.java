@@ -123,7 +123,8 @@ final class LocksEndpoint {
 
   /** Creates the response to an invalid lock name, with status 400. */
   static InvalidEndpointRequestException invalidName(IllegalArgumentException why) {
-    return new InvalidEndpointRequestException(why.getMessage(), why.getMessage());
+    String message = String.valueOf(why.getMessage());
+    return new InvalidEndpointRequestException(message, message);
   }
 
   /**

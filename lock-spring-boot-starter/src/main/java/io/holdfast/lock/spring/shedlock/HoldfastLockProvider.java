@@ -65,7 +65,7 @@ public final class HoldfastLockProvider implements ExtensibleLockProvider {
               client, name, OPTIONS, Duration.ZERO, configuration.getLockAtMostFor())
           .map(lease -> new LeasedLock(configuration, lease));
     } catch (LockUnavailableException e) {
-      throw new LockException(e.getMessage(), e);
+      throw new LockException(String.valueOf(e.getMessage()), e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new LockException(

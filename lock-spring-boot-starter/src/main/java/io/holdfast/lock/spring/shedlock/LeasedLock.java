@@ -50,7 +50,7 @@ final class LeasedLock extends AbstractSimpleLock {
     } catch (LeaseLostException e) {
       return Optional.empty();
     } catch (LockUnavailableException e) {
-      throw new LockException(e.getMessage(), e);
+      throw new LockException(String.valueOf(e.getMessage()), e);
     }
   }
 }

@@ -29,7 +29,7 @@ class LockRuntimeHintsTest {
   void lettuceClient_canBeCreated() {
     assertThat(
             RuntimeHintsPredicates.reflection()
-                .onMethod(LettuceConnectionFactory.class, "createClient"))
+                .onMethodInvocation(LettuceConnectionFactory.class, "createClient"))
         .accepts(hints);
   }
 }

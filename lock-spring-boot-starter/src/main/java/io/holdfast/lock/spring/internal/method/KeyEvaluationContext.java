@@ -74,7 +74,7 @@ final class KeyEvaluationContext extends StandardEvaluationContext {
   }
 
   @Override
-  public void setVariable(String name, @Nullable Object value) {
+  public void setVariable(@Nullable String name, @Nullable Object value) {
     throw new UnsupportedOperationException("a key must not assign #" + name);
   }
 
