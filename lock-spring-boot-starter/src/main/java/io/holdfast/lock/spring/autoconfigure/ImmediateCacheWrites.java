@@ -7,82 +7,59 @@ import io.holdfast.lock.spring.internal.method.LockAnnotations;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
-import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.boot.cache.autoconfigure.RedisCacheManagerBuilderCustomizer;
 import org.springframework.core.PriorityOrdered;
-import org.springframework.util.ClassUtils;
+import org.springframework.data.redis.cache.CacheStatisticsCollector;
+import org.springframework.data.redis.cache.RedisCacheManager.RedisCacheManagerBuilder;
+import org.springframework.data.redis.cache.RedisCacheWriter;
+import org.springframework.data.redis.cache.RedisCacheWriter.RedisCacheWriterConfigurer;
+import org.springframework.data.redis.connection.RedisConnectionFactory;
 import org.springframework.util.ReflectionUtils;
 
 /**
- * Makes the Redis cache of Spring Boot 4 write immediately in an application with locked methods.
+ * Makes the Redis cache of Spring Boot write immediately in an application with locked methods.
  * Otherwise a write can arrive after the release of its lock. Adds a customizer that runs before
  * those of the application, which can therefore still set their own writer.
- *
- * <p>Uses reflection, because the starter is compiled against Spring Boot 3.
  */
 final class ImmediateCacheWrites implements BeanFactoryPostProcessor {
-
-  static final String CUSTOMIZER =
-      "org.springframework.boot.cache.autoconfigure.RedisCacheManagerBuilderCustomizer";
 
   /** Is a bean only if Spring Boot creates the cache manager. */
   private static final String CONFIGURATION =
       "org.springframework.boot.cache.autoconfigure.RedisCacheConfiguration";
 
-  private static final String CONNECTIONS =
-      "org.springframework.data.redis.connection.RedisConnectionFactory";
-  static final String WRITER = "org.springframework.data.redis.cache.RedisCacheWriter";
-  private static final String CONFIGURER =
-      "org.springframework.data.redis.cache.RedisCacheWriter$RedisCacheWriterConfigurer";
-  private static final String BUILDER =
-      "org.springframework.data.redis.cache.RedisCacheManager$RedisCacheManagerBuilder";
-
   @Override
   public void postProcessBeanFactory(ConfigurableListableBeanFactory beans) {
-    Class<?> customizer = OptionalClasses.find(CUSTOMIZER);
-    if (customizer != null
-        && OptionalClasses.isPresent(CONFIGURER)
-        && OptionalClasses.isPresent(CONFIGURATION)
-        && beans.getBeanNamesForType(typeOf(CONFIGURATION), false, /* allowEagerInit= */ false)
-                .length
+    Class<?> configuration = OptionalClasses.find(CONFIGURATION);
+    if (configuration != null
+        && beans.getBeanNamesForType(configuration, false, /* allowEagerInit= */ false).length
             > 0) {
-      Class<?>[] types = {customizer, PriorityOrdered.class};
-      beans.registerSingleton(
-          "holdfastImmediateCacheWrites",
-          Proxy.newProxyInstance(customizer.getClassLoader(), types, new Customizer(beans)));
+      beans.registerSingleton("holdfastImmediateCacheWrites", new Customizer(beans));
     }
   }
 
-  private static Class<?> typeOf(String name) {
-    return ClassUtils.resolveClassName(name, ImmediateCacheWrites.class.getClassLoader());
-  }
-
-  /** Implements the customizer. */
-  private static final class Customizer implements InvocationHandler {
+  /** Is loaded only if the application has Spring Boot's Redis cache. */
+  private static final class Customizer
+      implements RedisCacheManagerBuilderCustomizer, PriorityOrdered {
     private final ConfigurableListableBeanFactory beans;
 
     Customizer(ConfigurableListableBeanFactory beans) {
       this.beans = beans;
     }
 
-    @SuppressWarnings("ReferenceEquality") // A proxy equals only itself.
     @Override
-    public @Nullable Object invoke(Object proxy, Method method, Object[] arguments) {
-      return switch (method.getName()) {
-        case "customize" -> {
-          if (hasLockedMethods()) {
-            setWriter(arguments[0]);
-          }
-          yield null;
-        }
-        case "getOrder" -> PriorityOrdered.HIGHEST_PRECEDENCE;
-        case "equals" -> arguments[0] == proxy;
-        case "hashCode" -> hashCode();
-        default -> toString();
-      };
+    public int getOrder() {
+      return HIGHEST_PRECEDENCE;
+    }
+
+    @Override
+    public void customize(RedisCacheManagerBuilder builder) {
+      if (hasLockedMethods()) {
+        builder.cacheWriter(writer());
+      }
     }
 
     /**
@@ -94,24 +71,18 @@ final class ImmediateCacheWrites implements BeanFactoryPostProcessor {
           .anyMatch(type -> type != null && LockAnnotations.arePresent(type));
     }
 
-    private void setWriter(Object builder) {
-      Class<?> type = typeOf(CONNECTIONS);
+    private RedisCacheWriter writer() {
       // Among several factories, Spring Boot gets the one with the name of its parameter.
-      Object unique = beans.getBeanProvider(type).getIfUnique();
-      Object connections = unique == null ? beans.getBean("redisConnectionFactory") : unique;
-      Consumer<Object> immediate =
-          settings ->
-              ReflectionUtils.invokeMethod(
-                  OptionalClasses.method(CONFIGURER, "immediateWrites"), settings);
-      Consumer<Object> asByDefault = settings -> {};
-      Method create = OptionalClasses.method(WRITER, "create", type, Consumer.class);
-      Writer writer =
-          new Writer(
-              ReflectionUtils.invokeMethod(create, null, connections, immediate),
-              ReflectionUtils.invokeMethod(create, null, connections, asByDefault),
-              Mistakes.of(beans));
-      ReflectionUtils.invokeMethod(
-          OptionalClasses.method(BUILDER, "cacheWriter", typeOf(WRITER)), builder, writer.proxy());
+      RedisConnectionFactory connections =
+          beans
+              .getBeanProvider(RedisConnectionFactory.class)
+              .getIfUnique(
+                  () -> beans.getBean("redisConnectionFactory", RedisConnectionFactory.class));
+      return new Writer(
+              RedisCacheWriter.create(connections, RedisCacheWriterConfigurer::immediateWrites),
+              RedisCacheWriter.create(connections, defaults -> {}),
+              Mistakes.of(beans))
+          .proxy();
     }
   }
 
@@ -119,8 +90,10 @@ final class ImmediateCacheWrites implements BeanFactoryPostProcessor {
    * Writes immediately, except on a thread of the Redis driver. Spring caches the result of an
    * asynchronous method on the thread that has received the miss. If that thread waited for a reply
    * that it has to read itself, all its connections would stall until the command times out.
+   *
+   * <p>A proxy, so that it also passes on the methods that a later version adds.
    */
-  private record Writer(@Nullable Object immediate, @Nullable Object background, Mistakes mistakes)
+  private record Writer(RedisCacheWriter immediate, RedisCacheWriter background, Mistakes mistakes)
       implements InvocationHandler {
 
     private static final @Nullable Class<?> NETTY_THREAD =
@@ -138,9 +111,10 @@ final class ImmediateCacheWrites implements BeanFactoryPostProcessor {
                 + " only for caches that are used under a lock",
             "Under a lock, use the cache only in methods that block");
 
-    Object proxy() {
-      Class<?> type = typeOf(WRITER);
-      return Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, this);
+    RedisCacheWriter proxy() {
+      Class<?> type = RedisCacheWriter.class;
+      return (RedisCacheWriter)
+          Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, this);
     }
 
     @SuppressWarnings("ReferenceEquality") // A proxy equals only itself.
@@ -150,9 +124,10 @@ final class ImmediateCacheWrites implements BeanFactoryPostProcessor {
         return arguments[0] == proxy;
       }
       if (method.getName().equals("withStatisticsCollector")) {
+        CacheStatisticsCollector collector = (CacheStatisticsCollector) arguments[0];
         return new Writer(
-                ReflectionUtils.invokeMethod(method, immediate, arguments),
-                ReflectionUtils.invokeMethod(method, background, arguments),
+                immediate.withStatisticsCollector(collector),
+                background.withStatisticsCollector(collector),
                 mistakes)
             .proxy();
       }

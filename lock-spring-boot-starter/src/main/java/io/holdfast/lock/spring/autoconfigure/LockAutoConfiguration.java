@@ -13,9 +13,6 @@ import org.springframework.context.annotation.Import;
  * endpoint needs the client at startup.
  */
 @AutoConfiguration(
-    afterName = {
-      "org.springframework.boot.autoconfigure.data.redis.RedisAutoConfiguration",
-      "org.springframework.boot.data.redis.autoconfigure.DataRedisAutoConfiguration"
-    })
+    afterName = "org.springframework.boot.data.redis.autoconfigure.DataRedisAutoConfiguration")
 @Import({SwitchCheck.Registrar.class, LockClientConfiguration.class})
 public class LockAutoConfiguration {}

@@ -2,7 +2,6 @@ package io.holdfast.lock.spring.internal.connection;
 
 import io.holdfast.lock.redis.RedisLocks;
 import io.lettuce.core.StaticCredentialsProvider;
-import java.lang.reflect.Method;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -11,35 +10,31 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
-import org.springframework.boot.ssl.SslBundle;
-import org.springframework.boot.ssl.SslBundles;
-import org.springframework.boot.ssl.SslStoreBundle;
+import org.springframework.boot.data.redis.autoconfigure.DataRedisConnectionDetails;
+import org.springframework.boot.data.redis.autoconfigure.DataRedisConnectionDetails.Cluster;
+import org.springframework.boot.data.redis.autoconfigure.DataRedisConnectionDetails.Node;
+import org.springframework.boot.data.redis.autoconfigure.DataRedisConnectionDetails.Sentinel;
+import org.springframework.boot.data.redis.autoconfigure.DataRedisConnectionDetails.Standalone;
 import org.springframework.core.env.Environment;
 import org.springframework.util.ClassUtils;
-import org.springframework.util.ReflectionUtils;
 
 /**
  * Spring Boot's connection details of the application's Redis, for a connection factory that does
- * not use Lettuce. They are read by reflection, because Spring Boot 3 and 4 name their type
- * differently.
+ * not use Lettuce. The static methods also work in an application that lacks their type.
  */
 public final class BootRedisDetails {
 
-  public static final List<String> TYPES =
-      List.of(
-          "org.springframework.boot.autoconfigure.data.redis.RedisConnectionDetails",
-          "org.springframework.boot.data.redis.autoconfigure.DataRedisConnectionDetails");
+  private static final String TYPE =
+      "org.springframework.boot.data.redis.autoconfigure.DataRedisConnectionDetails";
 
   private static final String PREFIX = "spring.data.redis.";
 
-  private final Object details;
+  private final DataRedisConnectionDetails details;
   private final Binder properties;
-  private final @Nullable SslBundles bundles;
 
-  private BootRedisDetails(Object details, Binder properties, @Nullable SslBundles bundles) {
+  private BootRedisDetails(DataRedisConnectionDetails details, Binder properties) {
     this.details = details;
     this.properties = properties;
-    this.bundles = bundles;
   }
 
   /**
@@ -49,28 +44,25 @@ public final class BootRedisDetails {
   public static Optional<BootRedisDetails> find(
       ConfigurableListableBeanFactory beans, Environment environment) {
     Binder properties = Binder.get(environment);
-    if (isAnySet(properties, "spring.redis.redisson.", "file", "config")) {
+    if (!ClassUtils.isPresent(TYPE, beans.getBeanClassLoader())
+        || isAnySet(properties, "spring.redis.redisson.", "file", "config")) {
       return Optional.empty();
     }
     boolean isConfigured =
         hasFactoryOf("Jedis", beans)
             || isAnySet(
                 properties, PREFIX, "url", "host", "port", "sentinel.nodes", "cluster.nodes");
-    ClassLoader loader = beans.getBeanClassLoader();
-    SslBundles bundles = beans.getBeanProvider(SslBundles.class).getIfUnique();
-    Optional<BootRedisDetails> found =
-        TYPES.stream()
-            .filter(type -> ClassUtils.isPresent(type, loader))
-            .map(type -> beans.getBeanProvider(ClassUtils.resolveClassName(type, loader)))
-            .flatMap(provider -> Stream.<Object>ofNullable(provider.getIfUnique()))
-            .filter(
-                bean -> isConfigured || !bean.getClass().getSimpleName().startsWith("Properties"))
-            .map(bean -> new BootRedisDetails(bean, properties, bundles))
-            .findFirst();
-    if (found.isPresent() && !hasFactoryOf("Jedis", beans)) {
-      RedissonAddresses.warnIfDifferent(found.get().addresses(), beans);
+    DataRedisConnectionDetails bean =
+        beans.getBeanProvider(DataRedisConnectionDetails.class).getIfUnique();
+    if (bean == null
+        || (!isConfigured && bean.getClass().getSimpleName().startsWith("Properties"))) {
+      return Optional.empty();
     }
-    return found;
+    BootRedisDetails found = new BootRedisDetails(bean, properties);
+    if (!hasFactoryOf("Jedis", beans)) {
+      RedissonAddresses.warnIfDifferent(found.addresses(), beans);
+    }
+    return Optional.of(found);
   }
 
   /** Returns whether Spring Boot has created the connection factory, for Jedis or Lettuce. */
@@ -91,22 +83,31 @@ public final class BootRedisDetails {
 
   /** Returns the Sentinels, the nodes of the cluster, or the one server, as host:port. */
   List<String> addresses() {
-    Object sentinel = get(details, "getSentinel");
-    Object several = sentinel != null ? sentinel : get(details, "getCluster");
-    if (several != null) {
-      return nodes(several);
+    Sentinel sentinel = details.getSentinel();
+    if (sentinel != null) {
+      return addresses(sentinel.getNodes());
     }
-    Object server = require(details, "getStandalone");
-    return List.of(address(require(server, "getHost"), require(server, "getPort")));
+    Cluster cluster = details.getCluster();
+    if (cluster != null) {
+      return addresses(cluster.getNodes());
+    }
+    Standalone server = standalone();
+    return List.of(address(server.getHost(), server.getPort()));
+  }
+
+  private static List<String> addresses(List<Node> nodes) {
+    return nodes.stream().map(node -> address(node.host(), node.port())).toList();
   }
 
   /** Sets the address, credentials and TLS settings. */
   public RedisLocks.Builder applyTo(RedisLocks.Builder builder) {
-    Object sentinel = get(details, "getSentinel");
-    Object cluster = get(details, "getCluster");
+    Sentinel sentinel = details.getSentinel();
     boolean isTls =
-        sslBundle() != null
-            || properties.bind(PREFIX + "url", String.class).orElse("").startsWith("rediss:");
+        details.getSslBundle() != null
+            || properties
+                .bind(PREFIX + "url", String.class)
+                .orElseGet(() -> "")
+                .startsWith("rediss:");
     String scheme = isTls ? "rediss" : "redis";
     List<String> uris;
     if (sentinel != null) {
@@ -116,80 +117,37 @@ public final class BootRedisDetails {
                   .formatted(
                       scheme,
                       String.join(",", addresses()),
-                      require(sentinel, "getDatabase"),
-                      require(sentinel, "getMaster")));
-      credentials(sentinel).ifPresent(builder::sentinelCredentials);
-    } else if (cluster != null) {
+                      sentinel.getDatabase(),
+                      sentinel.getMaster()));
+      credentials(sentinel.getUsername(), sentinel.getPassword())
+          .ifPresent(builder::sentinelCredentials);
+    } else if (details.getCluster() != null) {
       uris = addresses().stream().map(node -> scheme + "://" + node).toList();
       builder.cluster();
     } else {
       String address = addresses().get(0);
-      uris = List.of(scheme + "://" + address + "/" + require(deployment(), "getDatabase"));
+      uris = List.of(scheme + "://" + address + "/" + standalone().getDatabase());
     }
     uris.forEach(builder::uri);
-    credentials(details).ifPresent(builder::credentials);
-    return builder.tls(SslBundleConverter.options(this::sslBundle, uris));
+    credentials(details.getUsername(), details.getPassword()).ifPresent(builder::credentials);
+    return builder.tls(SslBundleConverter.options(details::getSslBundle, uris));
   }
 
-  private Object deployment() {
-    Object sentinel = get(details, "getSentinel");
-    Object several = sentinel != null ? sentinel : get(details, "getCluster");
-    return several != null ? several : require(details, "getStandalone");
+  private Standalone standalone() {
+    return Objects.requireNonNull(details.getStandalone(), "getStandalone");
   }
 
-  /**
-   * Spring Boot 4 has it in the details, 3.5 in the deployment, and earlier versions in neither.
-   */
-  private @Nullable SslBundle sslBundle() {
-    for (Object owner : List.of(deployment(), details)) {
-      if (getter(owner, "getSslBundle").isPresent()) {
-        return (SslBundle) get(owner, "getSslBundle");
-      }
+  private static Optional<StaticCredentialsProvider> credentials(
+      @Nullable String user, @Nullable String password) {
+    if (password == null || password.isEmpty()) {
+      return Optional.empty();
     }
-    String name = properties.bind(PREFIX + "ssl.bundle", String.class).orElse("");
-    if (!properties.bind(PREFIX + "ssl.enabled", Boolean.class).orElse(!name.isEmpty())) {
-      return null;
-    }
-    return name.isEmpty()
-        ? SslBundle.of(SslStoreBundle.NONE)
-        : Objects.requireNonNull(bundles, "there is no SslBundles bean").getBundle(name);
+    return Optional.of(
+        new StaticCredentialsProvider(
+            user == null || user.isEmpty() ? null : user, password.toCharArray()));
   }
 
-  private static Optional<StaticCredentialsProvider> credentials(Object owner) {
-    String user = (String) get(owner, "getUsername");
-    return Optional.ofNullable((String) get(owner, "getPassword"))
-        .filter(password -> !password.isEmpty())
-        .map(password ->
-            new StaticCredentialsProvider(
-                user == null || user.isEmpty() ? null : user, password.toCharArray()));
-  }
-
-  private static List<String> nodes(Object deployment) {
-    return ((List<?>) require(deployment, "getNodes"))
-        .stream().map(node -> address(require(node, "host"), require(node, "port"))).toList();
-  }
-
-  private static String address(Object host, Object port) {
-    String name = host.toString();
-    return (name.contains(":") && !name.startsWith("[") ? "[" + name + "]" : name) + ":" + port;
-  }
-
-  private static Object require(Object owner, String getter) {
-    return Objects.requireNonNull(get(owner, getter), getter);
-  }
-
-  /** Calls the getter of a public type. Returns null if this version does not have it. */
-  private static @Nullable Object get(Object owner, String getter) {
-    return getter(owner, getter)
-        .map(method -> ReflectionUtils.invokeMethod(method, owner))
-        .orElse(null);
-  }
-
-  private static Optional<Method> getter(Object owner, String name) {
-    return Stream.concat(
-            ClassUtils.getAllInterfacesAsSet(owner).stream(), Stream.of(owner.getClass()))
-        .filter(type -> TYPES.stream().anyMatch(type.getName()::startsWith))
-        .flatMap(type -> Stream.ofNullable(ClassUtils.getMethodIfAvailable(type, name)))
-        .findFirst();
+  private static String address(String host, int port) {
+    return (host.contains(":") && !host.startsWith("[") ? "[" + host + "]" : host) + ":" + port;
   }
 }
