@@ -10,8 +10,8 @@ import org.springframework.core.env.Environment;
 import org.springframework.scheduling.concurrent.ThreadPoolTaskExecutor;
 
 /**
- * How many requests a servlet container handles at a time. Calls the public getters of Tomcat,
- * Jetty and Undertow by name, because the starter depends on none of them.
+ * How many requests a servlet container handles at a time. Calls the public getters of Tomcat and
+ * Jetty by name, because the starter depends on neither.
  *
  * @param max the number of threads
  * @param includesVirtual whether that number also limits virtual threads
@@ -20,8 +20,6 @@ record ServerThreads(int max, boolean includesVirtual) {
 
   /** The default of Tomcat and Jetty. */
   private static final int USUAL_THREADS = 200;
-
-  private static final int UNDERTOW_WORKERS_PER_IO_THREAD = 8;
 
   /**
    * Asks the server. If the server does not tell, uses its properties, and then its default.
@@ -38,8 +36,8 @@ record ServerThreads(int max, boolean includesVirtual) {
         Getters.get(server, "getTomcat", "getService", "findConnectors") instanceof Object[] all
                 && all.length > 0
             ? sizeOf(Getters.get(all[0], "getProtocolHandler", "getExecutor"))
-            : Getters.get(server, "getUndertow", "getWorker", "getMXBean", "getMaxWorkerPoolSize");
-    int max = told instanceof Integer threads ? threads : configured(server, environment);
+            : null;
+    int max = told instanceof Integer threads ? threads : configured(environment);
     return new ServerThreads(max, /* includesVirtual= */ false);
   }
 
@@ -64,20 +62,10 @@ record ServerThreads(int max, boolean includesVirtual) {
     return queue.remainingCapacity() > Integer.MAX_VALUE / 2;
   }
 
-  private static int configured(@Nullable Object server, Environment environment) {
-    Binder binder = Binder.get(environment);
-    if (server == null || !hasName(server, "UndertowWebServer")) {
-      return property(binder, "server.tomcat.threads.max", USUAL_THREADS);
-    }
-    // Undertow derives the workers from its default for I/O threads, even if that one is changed.
-    int ioThreads = Math.max(2, Runtime.getRuntime().availableProcessors());
-    return property(
-        binder, "server.undertow.threads.worker", ioThreads * UNDERTOW_WORKERS_PER_IO_THREAD);
-  }
-
-  private static int property(Binder binder, String name, int otherwise) {
-    int threads = binder.bind(name, Integer.class).orElseGet(() -> 0);
-    return threads > 0 ? threads : otherwise;
+  private static int configured(Environment environment) {
+    int threads =
+        Binder.get(environment).bind("server.tomcat.threads.max", Integer.class).orElseGet(() -> 0);
+    return threads > 0 ? threads : USUAL_THREADS;
   }
 
   /** Returns whether the object's class or a superclass has that simple name. */

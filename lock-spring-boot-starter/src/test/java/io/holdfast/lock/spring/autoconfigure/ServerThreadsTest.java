@@ -26,14 +26,6 @@ class ServerThreadsTest {
 
   record VirtualThreadPool(int getMaxThreads) {}
 
-  record UndertowWebServer(Undertow getUndertow) {}
-
-  record Undertow(Worker getWorker) {}
-
-  record Worker(Metrics getMXBean) {}
-
-  record Metrics(int getMaxWorkerPoolSize) {}
-
   record TomcatWebServer(Tomcat getTomcat) {}
 
   record Tomcat(Service getService) {}
@@ -69,24 +61,6 @@ class ServerThreadsTest {
     assertThat(ofJetty(new QueuedThreadPool(50))).isEqualTo(new ServerThreads(50, false));
     assertThat(ofJetty(new VirtualThreadPool(60))).isEqualTo(new ServerThreads(60, true));
     assertThat(ofJetty(new VirtualThreadPool(0)).max()).isEqualTo(Integer.MAX_VALUE);
-  }
-
-  @Test
-  void undertow_tellsItsWorkers() {
-    Object server = new UndertowWebServer(new Undertow(new Worker(new Metrics(32))));
-
-    assertThat(ServerThreads.of(server, environment).max()).isEqualTo(32);
-  }
-
-  @Test
-  void undertow_thatDoesNotTell_hasItsPropertyOrItsOwnDefault() {
-    Object server = new UndertowWebServer(null);
-    int processors = Math.max(2, Runtime.getRuntime().availableProcessors());
-    assertThat(ServerThreads.of(server, environment).max()).isEqualTo(8 * processors);
-
-    environment.setProperty("server.undertow.threads.worker", "7");
-
-    assertThat(ServerThreads.of(server, environment).max()).isEqualTo(7);
   }
 
   @Test

@@ -17,7 +17,6 @@ import org.springframework.aot.hint.RuntimeHintsRegistrar;
 import org.springframework.aot.hint.TypeHint;
 import org.springframework.aot.hint.TypeReference;
 import org.springframework.beans.factory.aot.AotServices;
-import org.springframework.boot.SpringBootVersion;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.StringUtils;
 
@@ -95,17 +94,13 @@ class LookupHintsTest {
     // native image, where conditions are evaluated on the scheduler.
     Set<String> exempt =
         Set.of("adapt", "writeAsynchronously", "finalize", "determineTargetScheduler");
-    // This module has neither Jetty nor Undertow.
-    Set<String> absent =
-        Set.of("getThreadPool", "getUndertow", "getWorker", "getMXBean", "getMaxWorkerPoolSize");
-    boolean isBoot3 = SpringBootVersion.getVersion().startsWith("3.");
-    Set<String> ofLaterVersions = isBoot3 ? Set.of("immediateWrites") : Set.of();
+    // This module has no Jetty.
+    Set<String> absent = Set.of("getThreadPool");
 
     assertThat(
             namesPassedTo(
                 "Getters\\.\\w+|OptionalClasses\\.method|findMethod|findField|getMethodIfAvailable|getDeclared\\w+"))
         .filteredOn(name -> !exempt.contains(name) && !absent.contains(name))
-        .filteredOn(name -> !ofLaterVersions.contains(name))
         .contains("lockedFor", "getEntityKeys", "clearCache")
         .allMatch(hintedMembers()::contains);
   }
