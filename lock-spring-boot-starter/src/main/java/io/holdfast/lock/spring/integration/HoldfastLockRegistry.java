@@ -3,22 +3,20 @@ package io.holdfast.lock.spring.integration;
 import io.holdfast.lock.LockClient;
 import io.holdfast.lock.LockOptions;
 import io.holdfast.lock.engine.locks.LockNames;
-import io.holdfast.lock.spring.internal.classpath.OptionalClasses;
 import java.time.Duration;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.Lock;
-import java.util.concurrent.locks.ReentrantLock;
+import org.springframework.integration.support.locks.DistributedLock;
 import org.springframework.integration.support.locks.ExpirableLockRegistry;
 import org.springframework.integration.support.locks.RenewableLockRegistry;
 import org.springframework.scheduling.TaskScheduler;
 
 /**
- * A Spring Integration lock registry that uses the locks of a {@link LockClient}, for Spring
- * Integration 6.5 and 7. With 7, each lock is also a {@code DistributedLock} of Spring Integration,
- * which can be acquired with an explicit time to live.
+ * A Spring Integration lock registry that uses the locks of a {@link LockClient}. Each lock is a
+ * {@link DistributedLock} of Spring Integration, which can be acquired with an explicit time to
+ * live.
  *
  * <p>The locks behave like the locks of {@code RedisLockRegistry}: reentrant by thread, and
  * separate for each registry. {@code unlock()} throws a {@link
@@ -30,24 +28,15 @@ import org.springframework.scheduling.TaskScheduler;
  *
  * <p>Thread-safe. This class does not close the client.
  */
-// Raw, because these types are generic only in version 7. A class that named their parameter would
-// not load with version 6.5.
-@SuppressWarnings("rawtypes")
-public final class HoldfastLockRegistry implements ExpirableLockRegistry, RenewableLockRegistry {
-
-  /** The interface that version 6.5 does not have. */
-  private static final String DISTRIBUTED_LOCK =
-      "org.springframework.integration.support.locks.DistributedLock";
-
-  private static final boolean HAS_DISTRIBUTED_LOCK = OptionalClasses.isPresent(DISTRIBUTED_LOCK);
+public final class HoldfastLockRegistry
+    implements ExpirableLockRegistry<DistributedLock>, RenewableLockRegistry<DistributedLock> {
 
   /** The number of unused locks to keep, so that a registry with ever new keys does not grow. */
   private static final int MAX_UNUSED_LOCKS = 100_000;
 
   private final RegistryHolds holds;
   private final String prefix;
-  private final ReentrantLock guard = new ReentrantLock();
-  // Guarded by the lock above; the least recently obtained first. A class of the API has no
+  // Guarded by itself; the least recently obtained first. A class of the API has no
   // GuardedBy annotation, because javac would warn users who lack that library.
   private final Map<String, RegistryLock> locks = new LinkedHashMap<>(16, 0.75f, true);
 
@@ -80,27 +69,18 @@ public final class HoldfastLockRegistry implements ExpirableLockRegistry, Renewa
    *     hashed
    */
   @Override
-  public Lock obtain(Object lockKey) {
+  public DistributedLock obtain(Object lockKey) {
     String key = lockKey.toString();
-    guard.lock();
-    try {
+    synchronized (locks) {
       RegistryLock lock = locks.get(key);
       if (lock == null) {
-        lock = create(LockNames.of(prefix + key));
+        lock = new RegistryLock(holds, LockNames.of(prefix + key));
         locks.put(key, lock);
         removeOldest();
       }
       lock.markUsed();
       return lock;
-    } finally {
-      guard.unlock();
     }
-  }
-
-  private RegistryLock create(String name) {
-    return HAS_DISTRIBUTED_LOCK
-        ? RegistryDistributedLock.create(holds, name)
-        : new RegistryLock(holds, name);
   }
 
   private void removeOldest() {
@@ -119,11 +99,8 @@ public final class HoldfastLockRegistry implements ExpirableLockRegistry, Renewa
   @Override
   public void expireUnusedOlderThan(long ageMillis) {
     long ageNanos = TimeUnit.MILLISECONDS.toNanos(ageMillis);
-    guard.lock();
-    try {
+    synchronized (locks) {
       locks.values().removeIf(lock -> !lock.isInUse() && lock.nanosSinceUse() >= ageNanos);
-    } finally {
-      guard.unlock();
     }
   }
 

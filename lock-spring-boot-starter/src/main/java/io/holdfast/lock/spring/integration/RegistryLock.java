@@ -10,13 +10,13 @@ import java.time.temporal.ChronoUnit;
 import java.util.ConcurrentModificationException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
-import java.util.concurrent.locks.Lock;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.springframework.dao.CannotAcquireLockException;
+import org.springframework.integration.support.locks.DistributedLock;
 
 /** A lock of a {@link HoldfastLockRegistry}, whose state is in its {@link RegistryHolds}. */
-class RegistryLock implements Lock {
+final class RegistryLock implements DistributedLock {
 
   /** After this time without a reply from Redis, an acquisition without a time limit fails. */
   private static final Duration MAX_WAIT_PER_ATTEMPT = Duration.ofHours(1);
@@ -42,6 +42,7 @@ class RegistryLock implements Lock {
    *
    * @param ttl the time after which it expires
    */
+  @Override
   public void lock(Duration ttl) {
     acquireUninterruptibly(ttl);
   }
@@ -103,6 +104,7 @@ class RegistryLock implements Lock {
    * @return false if others held the lock for the whole wait time, or if this thread holds it but
    *     has lost it
    */
+  @Override
   public boolean tryLock(Duration waitTime, Duration ttl) throws InterruptedException {
     return acquire(waitTime, ttl);
   }
