@@ -22,9 +22,9 @@ final class BootVersionCheck
 
   /** Old versions read their number from a manifest, which a repackaged application may lack. */
   static void check(@Nullable String version) {
-    if (version != null && version.matches("([12]|3\\.[0-4])\\..*")) {
+    if (version != null && version.matches("[123]\\..*")) {
       throw new LockSetupException(
-          "Holdfast's starter needs Spring Boot 3.5 or later, and this application has %s."
+          "Holdfast's starter needs Spring Boot 4.0 or later, and this application has %s."
               .formatted(version),
           "Upgrade Spring Boot. Or replace the starter by io.holdfast:lock-redis, and declare a"
               + " LockClient bean.");

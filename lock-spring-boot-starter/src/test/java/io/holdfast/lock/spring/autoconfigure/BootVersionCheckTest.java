@@ -10,17 +10,17 @@ import org.junit.jupiter.params.provider.ValueSource;
 class BootVersionCheckTest {
 
   @ParameterizedTest
-  @ValueSource(strings = {"2.3.12.RELEASE", "2.7.18", "3.0.0", "3.4.13"})
+  @ValueSource(strings = {"2.3.12.RELEASE", "2.7.18", "3.0.0", "3.5.16", "3.10.1"})
   void check_ofAnOlderVersion_namesBoth(String version) {
     assertThatThrownBy(() -> BootVersionCheck.check(version))
         .isInstanceOf(LockSetupException.class)
         .hasMessageContaining(
-            "needs Spring Boot 3.5 or later, and this application has " + version);
+            "needs Spring Boot 4.0 or later, and this application has " + version);
   }
 
   @ParameterizedTest
   @NullSource
-  @ValueSource(strings = {"3.5.0", "3.10.1", "4.0.0-M1", "10.0.0"})
+  @ValueSource(strings = {"4.0.0-M1", "4.0.0", "4.2.1", "10.0.0"})
   void check_ofALaterOrUnknownVersion_passes(String version) {
     assertThatNoException().isThrownBy(() -> BootVersionCheck.check(version));
   }

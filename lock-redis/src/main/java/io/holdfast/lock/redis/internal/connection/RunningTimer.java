@@ -14,8 +14,7 @@ import java.util.concurrent.atomic.AtomicReference;
 /**
  * The timer of a Lettuce client that Holdfast created. Its delays are {@link RunningTime}, so that
  * Lettuce's timeouts for handshakes and commands do not blame a server for the slowness of this
- * process either. Lettuce 6.3.0 times commands on its executors instead, so there a pause counts
- * against commands other than scripts.
+ * process either.
  */
 public final class RunningTimer implements Timer {
 

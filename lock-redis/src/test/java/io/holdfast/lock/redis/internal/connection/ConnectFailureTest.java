@@ -98,7 +98,7 @@ class ConnectFailureTest {
   @Test
   void nettyThatIsTooOld_advisesLettuce6() {
     assertThat(failure(new ClassNotFoundException("io.netty.channel.IoHandlerFactory")))
-        .hasMessageEndingWith("If you need Netty 4.1, as with Quarkus 3, use Lettuce 6");
+        .hasMessageEndingWith("If you need Netty 4.1, as with Quarkus 3, use Lettuce 6.8");
   }
 
   @Test
