@@ -24,11 +24,11 @@ import reactor.core.publisher.Mono;
  * A Lettuce client that can connect to a chosen address of a host name. Lettuce itself tries only
  * the first address of a lookup, and a URI with an IP address would fail the TLS check of the name.
  */
-@SuppressWarnings("deprecation") // Lettuce 6 has only the methods with Reactor's types.
+@SuppressWarnings("deprecation") // Lettuce 6.8 has only the methods with Reactor's types.
 public class PinningClient extends RedisClient {
 
   /** Lettuce asks for the address on the thread that starts to connect. */
-  private static final ThreadLocal<@Nullable InetSocketAddress> PINNED = new ThreadLocal<>();
+  private static final ScopedValue<InetSocketAddress> PINNED = ScopedValue.newInstance();
 
   private final HostNames names;
   private volatile @Nullable BootstrapConfig lookupSettings;
@@ -45,18 +45,12 @@ public class PinningClient extends RedisClient {
    * @param address null to use the URI
    */
   public static <T> T pinned(@Nullable InetSocketAddress address, Supplier<T> connect) {
-    PINNED.set(address);
-    try {
-      return connect.get();
-    } finally {
-      PINNED.remove();
-    }
+    return address == null ? connect.get() : ScopedValue.where(PINNED, address).call(connect::get);
   }
 
   @Override
   protected Mono<SocketAddress> getSocketAddress(RedisURI uri) {
-    InetSocketAddress address = PINNED.get();
-    return address == null ? super.getSocketAddress(uri) : Mono.just(address);
+    return PINNED.isBound() ? Mono.just(PINNED.get()) : super.getSocketAddress(uri);
   }
 
   /**
