@@ -41,13 +41,12 @@ final class QuorumMetrics implements QuorumListener {
 
   @Override
   public void voted(Vote vote) {
-    if (vote instanceof Vote.Granted) {
-      increment(granted);
-    } else if (vote instanceof Vote.Refused) {
-      increment(refused);
-    } else {
-      increment(failed);
-    }
+    increment(
+        switch (vote) {
+          case Vote.Granted _ -> granted;
+          case Vote.Refused _ -> refused;
+          case Vote.Failed _ -> failed;
+        });
   }
 
   @Override

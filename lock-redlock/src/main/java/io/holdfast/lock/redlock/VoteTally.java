@@ -47,14 +47,12 @@ final class VoteTally {
     if (votes[node] != null) {
       return;
     }
-    votes[node] = vote;
-    if (vote instanceof Vote.Granted) {
-      granted++;
-    } else if (vote instanceof Vote.Refused) {
-      refused++;
-    } else {
-      failed++;
+    switch (vote) {
+      case Vote.Granted _ -> granted++;
+      case Vote.Refused _ -> refused++;
+      case Vote.Failed _ -> failed++;
     }
+    votes[node] = vote; // Last, because the first switch can run out of memory.
   }
 
   Result result() {

@@ -76,21 +76,31 @@ final class Supervisor implements AutoCloseable {
     end.thenRun(() -> events.add(new Event.Ended()));
     lease.onLost(lost -> events.add(new Event.Lost()));
     while (!isEnding || !tree.isEmpty()) {
-      Event event = next();
-      if (event instanceof Event.Ended) {
-        if (!wasSignalled() || tree.isEmpty()) {
-          break;
+      switch (next()) {
+        case Event.Ended _ -> {
+          if (!wasSignalled() || tree.isEmpty()) {
+            return process.exitValue();
+          }
+          isEnding = true;
+          output.report(name + " has ended; the lock is kept until its other processes have ended");
         }
-        isEnding = true;
-        output.report(name + " has ended; the lock is kept until its other processes have ended");
-      } else if (event instanceof Event.Signalled signalled) {
-        if (handle(signalled.signal())) {
-          return process.isAlive() && !lease.isHeld() ? CommandException.LOST : process.waitFor();
+        case Event.Signalled signalled -> {
+          if (handle(signalled.signal())) {
+            return process.isAlive() && !lease.isHeld() ? CommandException.LOST : process.waitFor();
+          }
         }
-      } else if (event != null || lease.validity().compareTo(grace) <= 0) {
-        return stopWithoutLock(event != null);
-      } else if (!isEnding) {
-        tree.remember();
+        case Event.Lost _ -> {
+          return stopWithoutLock(true);
+        }
+        case Event.Acquired _ -> throw new IllegalStateException("The lock was acquired twice");
+        case null -> {
+          if (lease.validity().compareTo(grace) <= 0) {
+            return stopWithoutLock(false);
+          }
+          if (!isEnding) {
+            tree.remember();
+          }
+        }
       }
     }
     return process.exitValue();

@@ -40,9 +40,10 @@ final class ReplicatedGrants implements AutoCloseable {
     return acknowledger == null
         ? answer
         : answer.thenCompose(reply ->
-            reply instanceof AcquireReply.Granted grant
-                ? acknowledger.acknowledged(key, grant)
-                : CompletableFuture.completedStage(reply));
+            switch (reply) {
+              case AcquireReply.Granted grant -> acknowledger.acknowledged(key, grant);
+              case AcquireReply.Taken _ -> CompletableFuture.completedStage(reply);
+            });
   }
 
   /** Returns the reply for several mutexes, after replicas have acknowledged each grant in it. */
