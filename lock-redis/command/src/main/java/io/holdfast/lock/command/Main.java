@@ -29,8 +29,6 @@ public final class Main {
     // Otherwise picocli looks for JDBC, java.time and Groovy, which no option needs.
     System.setProperty("picocli.converters.excludes", ".*");
     System.setProperty("picocli.disable.closures", "true");
-    // From Java 24 on, the JVM prints four lines of warning when Netty uses sun.misc.Unsafe.
-    System.setProperty("io.netty.noUnsafe", "true");
     Output output =
         new Output(
             new FileOutputStream(FileDescriptor.out), new FileOutputStream(FileDescriptor.err));

@@ -4,17 +4,12 @@ import java.io.Console;
 import org.jspecify.annotations.Nullable;
 
 /** The terminal at which a person uses this command, if there is one. */
+@SuppressWarnings("SystemConsoleNull") // Since Java 25, it is null again without a terminal.
 final class Terminal {
 
-  private static final @Nullable Console CONSOLE = console();
+  private static final @Nullable Console CONSOLE = System.console();
 
   private Terminal() {}
-
-  @SuppressWarnings("SystemConsoleNull") // The property brings that back in JDK 22 and later.
-  private static @Nullable Console console() {
-    System.setProperty("jdk.console", "java.base");
-    return System.console();
-  }
 
   /** Returns whether a person sees the output. */
   static boolean isPresent() {

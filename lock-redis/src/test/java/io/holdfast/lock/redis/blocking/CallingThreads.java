@@ -15,7 +15,6 @@ import io.lettuce.core.resource.NettyCustomizer;
 import io.netty.channel.Channel;
 import io.netty.channel.EventLoop;
 import java.lang.ref.Cleaner;
-import java.lang.reflect.Method;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.time.Duration;
@@ -80,7 +79,7 @@ final class CallingThreads implements AutoCloseable {
     executors.put(
         "thread of another class loader",
         () -> thread(one -> one.setContextClassLoader(new URLClassLoader(new URL[0], null))));
-    executors.put("virtual thread", () -> CallingThreads::startVirtualThread);
+    executors.put("virtual thread", () -> Thread::startVirtualThread);
     executors.put("common pool", ForkJoinPool::commonPool);
     executors.put("pool that cannot grow", () -> pool(fullPool()));
     executors.put("scheduler", () -> pool(Executors.newScheduledThreadPool(THREADS)));
@@ -119,18 +118,6 @@ final class CallingThreads implements AutoCloseable {
         null,
         60,
         SECONDS);
-  }
-
-  /** Starts a virtual thread, or a small platform thread on a JDK that has none. */
-  private static void startVirtualThread(Runnable task) {
-    try {
-      Method start = Thread.class.getMethod("startVirtualThread", Runnable.class);
-      start.invoke(null, task);
-    } catch (NoSuchMethodException olderJdk) {
-      new Thread(null, task, "", 64 * 1024, false).start();
-    } catch (ReflectiveOperationException e) {
-      throw new IllegalStateException(e);
-    }
   }
 
   /** Tries again if the acquisition ends so early that this thread would run the callback. */

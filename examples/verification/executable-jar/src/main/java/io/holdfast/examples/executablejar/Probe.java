@@ -36,9 +36,7 @@ final class Probe implements Runnable {
   }
 
   /** Runs a step on the common pool, as a parallel stream or {@code supplyAsync} would. */
-  // Given the pool itself, older JDKs on two cores would start a new thread for each task.
-  @SuppressWarnings("UnnecessaryMethodReference")
   static <T> T inCommonPool(Supplier<T> step) {
-    return CompletableFuture.supplyAsync(step, ForkJoinPool.commonPool()::execute).join();
+    return CompletableFuture.supplyAsync(step, ForkJoinPool.commonPool()).join();
   }
 }
