@@ -145,10 +145,11 @@ class ReadmeIT {
   private URLClassLoader compile(InMemoryRedis redis) throws IOException {
     for (String code : README.code("java")) {
       Matcher name = CLASS.matcher(code);
-      if (!name.find()) {
+      boolean isCompact = code.contains("void main(");
+      if (!isCompact && !name.find()) {
         continue; // SamplesTest compares it with compiled code.
       }
-      Path file = folder.resolve(name.group(1) + ".java");
+      Path file = folder.resolve((isCompact ? "Shop" : name.group(1)) + ".java");
       Files.writeString(file, on(redis, code));
       int status =
           ToolProvider.getSystemJavaCompiler()

@@ -64,7 +64,8 @@ class SamplesTest {
     for (Document document : pages()) {
       List<String> samples = new ArrayList<>(document.code("java"));
       if (document.toString().equals("README.md")) {
-        samples.removeIf(code -> code.contains("public class")); // ReadmeIT runs them.
+        // ReadmeIT runs them.
+        samples.removeIf(code -> code.contains("public class") || code.contains("void main("));
       }
       samples.removeAll(PROGRAMS);
       if (document.path().startsWith("docs/migration")) {
