@@ -17,17 +17,16 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.data.redis.autoconfigure.DataRedisAutoConfiguration;
 import org.springframework.boot.logging.LogLevel;
 import org.springframework.boot.logging.LoggingSystem;
 import org.springframework.boot.test.context.assertj.AssertableApplicationContext;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
-import org.springframework.util.ClassUtils;
 
 /** Starts a server, and a second client that checks whether locks are free. */
 public abstract class LockFixture {
@@ -119,16 +118,8 @@ public abstract class LockFixture {
   /** Adds Spring Boot's own configuration of a Redis on this machine. */
   public static ApplicationContextRunner withRedisOfBoot(
       ApplicationContextRunner application, int port) {
-    Class<?> redis =
-        Stream.of(
-                "org.springframework.boot.autoconfigure.data.redis.RedisAutoConfiguration",
-                "org.springframework.boot.data.redis.autoconfigure.DataRedisAutoConfiguration")
-            .filter(name -> ClassUtils.isPresent(name, null))
-            .map(name -> ClassUtils.resolveClassName(name, null))
-            .findFirst()
-            .orElseThrow();
     return application
-        .withConfiguration(AutoConfigurations.of(redis))
+        .withConfiguration(AutoConfigurations.of(DataRedisAutoConfiguration.class))
         .withPropertyValues("spring.data.redis.host=127.0.0.1", "spring.data.redis.port=" + port);
   }
 

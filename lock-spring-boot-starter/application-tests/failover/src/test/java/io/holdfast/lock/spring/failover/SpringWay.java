@@ -13,15 +13,14 @@ import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.springframework.boot.SpringBootVersion;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.autoconfigure.ssl.SslAutoConfiguration;
 import org.springframework.boot.context.annotation.Configurations;
+import org.springframework.boot.data.redis.autoconfigure.DataRedisAutoConfiguration;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
 import org.springframework.core.env.MapPropertySource;
 import org.springframework.data.redis.connection.RedisConnectionFactory;
-import org.springframework.util.ClassUtils;
 
 /** An application that names its Redis only with {@code spring.data.redis.*}. */
 public abstract class SpringWay implements Way {
@@ -68,20 +67,10 @@ public abstract class SpringWay implements Way {
         Configurations.getClasses(
             AutoConfigurations.of(
                 SslAutoConfiguration.class,
-                redisAutoConfiguration(),
+                DataRedisAutoConfiguration.class,
                 LockAutoConfiguration.class)));
     context.refresh();
     return context;
-  }
-
-  private static Class<?> redisAutoConfiguration() {
-    return Stream.of(
-            "org.springframework.boot.autoconfigure.data.redis.RedisAutoConfiguration",
-            "org.springframework.boot.data.redis.autoconfigure.DataRedisAutoConfiguration")
-        .filter(name -> ClassUtils.isPresent(name, null))
-        .map(name -> ClassUtils.resolveClassName(name, null))
-        .findFirst()
-        .orElseThrow();
   }
 
   private Map<String, Object> properties(Settings settings) {

@@ -24,9 +24,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.ApplicationContext;
-import org.springframework.test.util.ReflectionTestUtils;
 import org.springframework.util.ClassUtils;
 
 /** The health indicator while Redis replies, but refuses locks. */
@@ -43,9 +43,7 @@ class HealthTest extends LockFixture {
 
   private static ApplicationContextRunner monitored(String... properties) {
     return bare()
-        .withConfiguration(
-            AutoConfigurations.of(
-                LockHealthAutoConfiguration.class))
+        .withConfiguration(AutoConfigurations.of(LockHealthAutoConfiguration.class))
         .withPropertyValues(properties);
   }
 
@@ -66,10 +64,8 @@ class HealthTest extends LockFixture {
     }
   }
 
-  /** Uses reflection, because the type differs between Spring Boot 3 and 4. */
   private static String health(ApplicationContext context) {
-    Object indicator = context.getBean("locksHealthIndicator");
-    return "" + ReflectionTestUtils.<Object>invokeMethod(indicator, "health");
+    return "" + context.getBean("locksHealthIndicator", HealthIndicator.class).health();
   }
 
   private static void awaitAllVotes(ApplicationContext context) {

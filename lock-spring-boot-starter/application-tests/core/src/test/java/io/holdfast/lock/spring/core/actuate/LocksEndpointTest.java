@@ -55,11 +55,9 @@ import org.springframework.scheduling.annotation.Scheduled;
 @Tag("ci")
 class LocksEndpointTest extends LockFixture {
 
-  /** Auto-configurations that this test replaces, or that need Spring Security for the web. */
-  private static final List<String> EXCLUDED =
-      List.of(
-          "org.springframework.boot.actuate.autoconfigure.audit.AuditAutoConfiguration",
-          "org.springframework.boot.autoconfigure.security.servlet.SecurityAutoConfiguration");
+  /** The auto-configuration that this test replaces. */
+  private static final String EXCLUDED =
+      "org.springframework.boot.actuate.autoconfigure.audit.AuditAutoConfiguration";
 
   private static final String EXPOSED = "management.endpoints.web.exposure.include=locks";
   private static final String UNRESTRICTED = "management.endpoint.locks.access=UNRESTRICTED";
@@ -132,7 +130,7 @@ class LocksEndpointTest extends LockFixture {
             "spring.application.name=shop",
             "holdfast.lock.key-prefix=holdfast",
             "holdfast.lock.mistakes=warn",
-            "spring.autoconfigure.exclude=" + String.join(",", EXCLUDED),
+            "spring.autoconfigure.exclude=" + EXCLUDED,
             "holdfast.lock.redis.uri=" + redis().uri(),
             EXPOSED)
         .properties(properties)

@@ -17,10 +17,10 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.ApplicationContext;
-import org.springframework.test.util.ReflectionTestUtils;
 
 /** Metrics, observations and health. */
 @Tag("ci")
@@ -81,18 +81,14 @@ class OperationsTest extends LockFixture {
 
   private static ApplicationContextRunner quorum(InMemoryRedis b, InMemoryRedis c) {
     return bare()
-        .withConfiguration(
-            AutoConfigurations.of(
-                LockHealthAutoConfiguration.class))
+        .withConfiguration(AutoConfigurations.of(LockHealthAutoConfiguration.class))
         .withPropertyValues(
             "holdfast.lock.redlock.nodes=%s,%s,%s".formatted(redis().uri(), b.uri(), c.uri()),
             "holdfast.lock.redlock.delayed-restart=no-node");
   }
 
-  /** Uses reflection, because the type differs between Spring Boot 3 and 4. */
   private static String health(ApplicationContext context) {
-    Object indicator = context.getBean("locksHealthIndicator");
-    return "" + ReflectionTestUtils.<Object>invokeMethod(indicator, "health");
+    return "" + context.getBean("locksHealthIndicator", HealthIndicator.class).health();
   }
 
   @Test

@@ -39,7 +39,6 @@ import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.aopalliance.intercept.MethodInterceptor;
 import org.apache.coyote.ProtocolHandler;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -47,15 +46,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.boot.tomcat.TomcatProtocolHandlerCustomizer;
 import org.springframework.context.ApplicationContextInitializer;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
 import org.springframework.context.support.GenericApplicationContext;
-import org.springframework.util.ClassUtils;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.RequestParam;
 import org.springframework.web.bind.annotation.RestController;
@@ -311,21 +309,10 @@ class WebRequestLimitTest extends LockFixture {
         .hasSize(27);
   }
 
-  /** Spring Boot 4 has moved the interface of the customizer. */
   private static void useExecutor(GenericApplicationContext context, Executor executor) {
-    Class<?> type =
-        Stream.of("web.embedded.tomcat", "tomcat")
-            .map(name -> "org.springframework.boot." + name + ".TomcatProtocolHandlerCustomizer")
-            .filter(name -> ClassUtils.isPresent(name, null))
-            .map(name -> ClassUtils.resolveClassName(name, null))
-            .findFirst()
-            .orElseThrow();
-    MethodInterceptor customize =
-        call -> {
-          ((ProtocolHandler) call.getArguments()[0]).setExecutor(executor);
-          return null;
-        };
-    context.getBeanFactory().registerSingleton("executor", ProxyFactory.getProxy(type, customize));
+    TomcatProtocolHandlerCustomizer<ProtocolHandler> customizer =
+        handler -> handler.setExecutor(executor);
+    context.getBeanFactory().registerSingleton("executor", customizer);
   }
 
   @Test

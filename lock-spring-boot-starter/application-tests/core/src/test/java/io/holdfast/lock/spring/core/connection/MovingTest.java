@@ -39,7 +39,7 @@ import org.springframework.core.env.SystemEnvironmentPropertySource;
 /** The properties of a move. The fixture's server is the previous side. */
 @Tag("ci")
 @ExtendWith(OutputCaptureExtension.class)
-@SuppressWarnings("deprecation") // Lettuce 6 has only RedisCredentialsProvider.
+@SuppressWarnings("deprecation") // Lettuce 7.8 has only RedisCredentialsProvider.
 class MovingTest extends LockFixture {
 
   private static final String PREVIOUS = "holdfast.lock.previous.";

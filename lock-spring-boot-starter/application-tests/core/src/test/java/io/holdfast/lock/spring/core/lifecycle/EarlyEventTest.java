@@ -14,10 +14,7 @@ import org.springframework.boot.availability.AvailabilityChangeEvent;
 import org.springframework.boot.availability.LivenessState;
 import org.springframework.context.ConfigurableApplicationContext;
 
-/**
- * An init method waits for a thread that publishes events. Before Spring 6.2, that thread would
- * deadlock if it had to create a listener bean.
- */
+/** An init method waits for a thread that publishes events. */
 @Tag("ci")
 class EarlyEventTest extends LockFixture {
 

@@ -8,13 +8,8 @@ import io.holdfast.lock.spring.core.LockFixture;
 import io.holdfast.lock.testkit.LeaderWork;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.springframework.boot.SpringBootVersion;
-import org.springframework.context.ConfigurableApplicationContext;
 
-/**
- * Since Spring 7, the test framework pauses a cached context while tests use another one. Older
- * versions can only stop a context.
- */
+/** The test framework pauses a cached context while tests use another one. */
 @Tag("ci")
 class PausedContextTest extends LockFixture {
 
@@ -27,29 +22,13 @@ class PausedContextTest extends LockFixture {
     }
   }
 
-  private static void pause(ConfigurableApplicationContext context) {
-    if (SpringBootVersion.getVersion().startsWith("3.")) {
-      context.stop();
-    } else {
-      context.pause();
-    }
-  }
-
-  private static void restart(ConfigurableApplicationContext context) {
-    if (SpringBootVersion.getVersion().startsWith("3.")) {
-      context.start();
-    } else {
-      context.restart();
-    }
-  }
-
   @Test
   void lockedMethod_afterARestart_holdsItsLock() {
     withRedisOfBoot(bare(), redis().port())
         .withBean(Shop.class)
         .run(context -> {
-          pause(context.getSourceApplicationContext());
-          restart(context.getSourceApplicationContext());
+          context.getSourceApplicationContext().pause();
+          context.getSourceApplicationContext().restart();
 
           assertThat(context.getBean(Shop.class).isLocked()).isTrue();
         });
@@ -64,9 +43,9 @@ class PausedContextTest extends LockFixture {
           context.getBean(LockClient.class).election("paused").lead(work);
           work.awaitTerm(1);
 
-          pause(context.getSourceApplicationContext());
+          context.getSourceApplicationContext().pause();
           assertThat(rival().election("paused").leader()).isEmpty();
-          restart(context.getSourceApplicationContext());
+          context.getSourceApplicationContext().restart();
 
           work.awaitTerm(2);
         });

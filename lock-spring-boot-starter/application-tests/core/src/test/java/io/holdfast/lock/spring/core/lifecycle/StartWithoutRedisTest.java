@@ -30,6 +30,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.springframework.boot.LazyInitializationBeanFactoryPostProcessor;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
@@ -38,7 +39,6 @@ import org.springframework.context.LifecycleProcessor;
 import org.springframework.context.support.DefaultLifecycleProcessor;
 import org.springframework.context.support.GenericApplicationContext;
 import org.springframework.data.redis.connection.lettuce.LettuceConnectionFactory;
-import org.springframework.test.util.ReflectionTestUtils;
 
 /** An application that starts while Redis is unavailable. */
 @Tag("ci")
@@ -59,18 +59,14 @@ class StartWithoutRedisTest extends LockFixture {
 
   private ApplicationContextRunner withoutRedis(String... properties) {
     return bare()
-        .withConfiguration(
-            AutoConfigurations.of(
-                LockHealthAutoConfiguration.class))
+        .withConfiguration(AutoConfigurations.of(LockHealthAutoConfiguration.class))
         .withBean(Work.class)
         .withPropertyValues("holdfast.lock.redis.uri=redis://127.0.0.1:" + port)
         .withPropertyValues(properties);
   }
 
-  /** Uses reflection, because the type differs between Spring Boot 3 and 4. */
   private static String health(ApplicationContext context) {
-    Object indicator = context.getBean("locksHealthIndicator");
-    return "" + ReflectionTestUtils.<Object>invokeMethod(indicator, "health");
+    return "" + context.getBean("locksHealthIndicator", HealthIndicator.class).health();
   }
 
   @Test

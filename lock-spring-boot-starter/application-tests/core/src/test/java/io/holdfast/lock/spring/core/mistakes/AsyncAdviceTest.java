@@ -51,10 +51,7 @@ class AsyncAdviceTest extends LockFixture {
   private static ConfigurableApplicationContext application;
   private static Service service;
 
-  @EnableAutoConfiguration(
-      // On Boot 3, it needs Spring Security for the web.
-      excludeName =
-          "org.springframework.boot.autoconfigure.security.servlet.SecurityAutoConfiguration")
+  @EnableAutoConfiguration
   static class Application {}
 
   @RestController

@@ -16,7 +16,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.beans.factory.FactoryBean;
-import org.springframework.boot.SpringBootVersion;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
@@ -32,15 +31,14 @@ import org.springframework.data.redis.connection.lettuce.LettuceConnectionFactor
 import org.springframework.util.StringUtils;
 
 /**
- * The Redis cache writes in the background with Spring Boot 4, and immediately with Spring Boot 3.
- * No connection factory of these tests is started, so a check that used a cache would fail.
+ * The Redis cache writes in the background by default. No connection factory of these tests is
+ * started, so a check that used a cache would fail.
  */
 @ExtendWith(OutputCaptureExtension.class)
 @Tag("ci")
 class RedisCacheTest extends LockFixture {
 
   private static final String WARNING = "sends puts and evictions in the background";
-  private static final int EXPECTED = SpringBootVersion.getVersion().startsWith("3.") ? 0 : 1;
 
   static class Service {
     @DistributedLock("a")
@@ -101,7 +99,7 @@ class RedisCacheTest extends LockFixture {
   void redisCache_causesAWarningAndNoFailure(Supplier<CacheManager> manager, CapturedOutput log) {
     start(locked.withBean(CacheManager.class, manager));
 
-    assertThat(warnings(log)).isEqualTo(EXPECTED);
+    assertThat(warnings(log)).isOne();
   }
 
   @Test
@@ -111,14 +109,14 @@ class RedisCacheTest extends LockFixture {
             .withBean("first", CacheManager.class, RedisCacheTest::redisCache)
             .withBean("second", CacheManager.class, RedisCacheTest::redisCache));
 
-    assertThat(warnings(log)).isEqualTo(EXPECTED);
+    assertThat(warnings(log)).isOne();
   }
 
   @Test
   void managerOfAFactoryBean_causesAWarning(CapturedOutput log) {
     start(locked.withBean(ManagerFactory.class).withBean(CacheUser.class));
 
-    assertThat(warnings(log)).isEqualTo(EXPECTED);
+    assertThat(warnings(log)).isOne();
   }
 
   @Test
@@ -127,7 +125,7 @@ class RedisCacheTest extends LockFixture {
         .withBean(CacheManager.class, RedisCacheTest::redisCache)
         .run(parent -> start(locked.withParent(parent)));
 
-    assertThat(warnings(log)).isEqualTo(EXPECTED);
+    assertThat(warnings(log)).isOne();
   }
 
   @Test
@@ -140,7 +138,7 @@ class RedisCacheTest extends LockFixture {
           assertThat(context.getBean(CacheManager.class).getCacheNames()).isEmpty();
         });
 
-    assertThat(warnings(log)).isEqualTo(EXPECTED);
+    assertThat(warnings(log)).isOne();
   }
 
   @Test
