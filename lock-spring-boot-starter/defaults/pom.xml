@@ -13,7 +13,7 @@
 
   <!--
     Without a BOM, Maven takes the version that is nearest to the application, and among equally near ones the first.
-    Spring Boot's own starters have spring-boot-starter and Lettuce up to three steps away, and Netty 4.1 up to five.
+    Spring Boot's own starters have spring-boot-starter up to three steps away.
     This POM and the next put ours one step farther, so the application's versions win in any order.
     Both are empty jars, because tools that unpack an application's dependencies fail on the type pom.
   -->
