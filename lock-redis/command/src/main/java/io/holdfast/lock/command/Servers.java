@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param credentials null if there are none, or if the URIs contain them
  * @param sentinelCredentials the login at the Sentinels themselves; null if there is none
  */
-@SuppressWarnings("deprecation") // The builders take the provider that every Lettuce has.
+@SuppressWarnings("deprecation") // Lettuce 7.8 has only RedisCredentialsProvider.
 record Servers(
     List<String> uris,
     SslOptions tls,

@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** The ways of an application without Spring. */
-@SuppressWarnings("deprecation") // Lettuce 6 has only RedisCredentialsProvider.
+@SuppressWarnings("deprecation") // Lettuce 7.8 has only RedisCredentialsProvider.
 enum PlainJavaWay implements Way {
   URI {
     @Override

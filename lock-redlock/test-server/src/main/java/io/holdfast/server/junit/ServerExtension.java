@@ -115,10 +115,8 @@ abstract class ServerExtension<A extends Annotation, S extends AutoCloseable>
     return server;
   }
 
-  /**
-   * Closes a server when its test or class ends. JUnit before 5.13 closes only values of this type.
-   */
-  @SuppressWarnings({"deprecation", "try"})
+  /** Closes a server when its test or class ends. */
+  @SuppressWarnings({"deprecation", "try"}) // JUnit 5.12 and older close only a CloseableResource.
   private record Closing(AutoCloseable server)
       implements ExtensionContext.Store.CloseableResource, AutoCloseable {
 

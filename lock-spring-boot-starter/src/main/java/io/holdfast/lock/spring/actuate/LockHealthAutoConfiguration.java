@@ -11,8 +11,8 @@ import org.springframework.boot.health.autoconfigure.contributor.ConditionalOnEn
 import org.springframework.context.annotation.Bean;
 
 /**
- * The health indicator of the locks. Classes are named by strings, because this
- * class must also load when these classes are absent.
+ * The health indicator of the locks. Classes are named by strings, because this class must also
+ * load when these classes are absent.
  */
 @AutoConfiguration(afterName = "io.holdfast.lock.spring.autoconfigure.LockAutoConfiguration")
 @ConditionalOnSwitch(Switch.LOCKS)

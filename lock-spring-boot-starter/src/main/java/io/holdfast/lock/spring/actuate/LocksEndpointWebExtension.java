@@ -163,10 +163,7 @@ final class LocksEndpointWebExtension {
    */
   @DeleteOperation
   WebEndpointResponse<ForceReleaseDescriptor> forceReleaseOf(
-      SecurityContext security,
-      String name,
-      @Nullable LockType type,
-      @Nullable String owner) {
+      SecurityContext security, String name, @Nullable LockType type, @Nullable String owner) {
     LockType released = type == null ? LockType.MUTEX : type;
     return release(security, released, name, admin -> admin.forceRelease(released, name, owner));
   }

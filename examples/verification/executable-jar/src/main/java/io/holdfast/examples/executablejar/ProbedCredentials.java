@@ -5,7 +5,7 @@ import io.lettuce.core.RedisCredentialsProvider;
 import reactor.core.publisher.Mono;
 
 /** A provider that runs a probe where a real one would load a cloud vendor's library. */
-@SuppressWarnings("deprecation") // The builders take this type, which Lettuce 6 also has.
+@SuppressWarnings("deprecation") // Lettuce 7.8 has only RedisCredentialsProvider.
 final class ProbedCredentials implements RedisCredentialsProvider {
 
   private volatile Runnable probe = () -> {};

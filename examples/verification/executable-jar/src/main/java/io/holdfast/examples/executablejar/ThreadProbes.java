@@ -78,7 +78,7 @@ class ThreadProbes {
     return probe.await();
   }
 
-  @SuppressWarnings("deprecation") // Lettuce 6 has only this way to set a provider.
+  @SuppressWarnings("deprecation") // Lettuce 6.8 has only this way to set a provider.
   private void probeOwnClients() {
     ProbedCredentials credentials = new ProbedCredentials();
     probeAndClose("uri", RedisLocks.builder().uri(uri).credentials(credentials), credentials);

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * Connections to several independent servers that share one set of threads. The caller must close
  * this object.
  */
-@SuppressWarnings("deprecation") // Lettuce 6 has only RedisCredentialsProvider.
+@SuppressWarnings("deprecation") // Lettuce 7.8 has only RedisCredentialsProvider.
 public final class RedisNodes implements AutoCloseable {
 
   private final IndependentServers servers;

@@ -86,7 +86,7 @@ final class AsyncOnlyClient extends PinningClient {
   }
 
   @Override
-  @SuppressWarnings("deprecation") // Lettuce 6 has only the methods with Reactor's types.
+  @SuppressWarnings("deprecation") // Lettuce 6.8 has only the methods with Reactor's types.
   protected void connectionBuilder(
       Mono<SocketAddress> address,
       ConnectionBuilder builder,

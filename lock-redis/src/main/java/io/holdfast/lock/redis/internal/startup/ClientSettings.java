@@ -20,7 +20,7 @@ import java.util.List;
  *
  * @param uris the client's own URIs, which the application may change
  */
-@SuppressWarnings("deprecation") // Lettuce 6 has only RedisCredentialsProvider.
+@SuppressWarnings("deprecation") // Lettuce 7.8 has only RedisCredentialsProvider.
 record ClientSettings(
     List<RedisURI> uris,
     boolean isCluster,

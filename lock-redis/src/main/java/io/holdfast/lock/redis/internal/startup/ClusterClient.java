@@ -180,7 +180,7 @@ final class ClusterClient extends RedisClusterClient implements NodeTrials {
   }
 
   @Override
-  @SuppressWarnings("deprecation") // Lettuce 6 has only the methods with Reactor's types.
+  @SuppressWarnings("deprecation") // Lettuce 6.8 has only the methods with Reactor's types.
   protected void connectionBuilder(
       Mono<SocketAddress> address,
       ConnectionBuilder builder,

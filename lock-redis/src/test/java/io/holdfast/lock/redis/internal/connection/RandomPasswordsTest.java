@@ -15,7 +15,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Passwords of all printable characters, in each form of URI. Later messages and DNS lookups use
  * only the parsed address, so they reveal nothing if that address is right.
  */
-@SuppressWarnings("deprecation") // Lettuce 6 has only RedisCredentialsProvider.
+@SuppressWarnings("deprecation") // Lettuce 7.8 has only RedisCredentialsProvider.
 class RandomPasswordsTest {
 
   private static final long SEED = 1;

@@ -13,7 +13,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** URIs as users type, paste and store them. */
-@SuppressWarnings("deprecation") // Lettuce 6 has only RedisCredentialsProvider.
+@SuppressWarnings("deprecation") // Lettuce 7.8 has only RedisCredentialsProvider.
 class RedisAddressTest {
 
   private static final String SECRET = "s3cret";

@@ -30,7 +30,7 @@ class TopologyRefresherTest {
   }
 
   @Test
-  @SuppressWarnings("deprecation") // Lettuce 6 has no other way to read the credentials.
+  @SuppressWarnings("deprecation") // Lettuce 7.8 has no other way to read the credentials.
   void newNode_getsTheCredentialsAndTlsOfAKnownOne() {
     RedisURI uri =
         topologyAfter("b 10.0.0.2:6380@16380 master - 0 0 2 connected 0-16383").get(0).getUri();

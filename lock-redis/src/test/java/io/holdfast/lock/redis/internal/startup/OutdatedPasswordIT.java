@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 
 /** A client that starts on a cluster before its credentials provider has the new password. */
 @DisplayName("[embedded] outdated password")
-@SuppressWarnings("deprecation") // Lettuce 6 has only RedisCredentialsProvider.
+@SuppressWarnings("deprecation") // Lettuce 7.8 has only RedisCredentialsProvider.
 @Tag("ci")
 class OutdatedPasswordIT {
 

@@ -54,7 +54,7 @@ class StreamedCredentialsIT extends ServerFixture implements OnEmbedded {
   }
 
   @BeforeEach
-  @SuppressWarnings("deprecation") // The builder takes the type that Lettuce 6 has, too.
+  @SuppressWarnings("deprecation") // Lettuce 7.8 has only RedisCredentialsProvider.
   void connectAsTheFirstUser() {
     List.of("first", "next").forEach(user -> RawRedis.at(server.port()).createUser(user, "token"));
     connect(
