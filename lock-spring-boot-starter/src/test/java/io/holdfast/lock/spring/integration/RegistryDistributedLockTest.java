@@ -34,7 +34,7 @@ class RegistryDistributedLockTest {
   private final HoldfastLockRegistry registry =
       new HoldfastLockRegistry(
           client, "", LockOptions.builder().fixedLease(Duration.ofSeconds(30)).build());
-  private final DistributedLock lock = (DistributedLock) registry.obtain("job");
+  private final DistributedLock lock = registry.obtain("job");
 
   @AfterEach
   void close() {
@@ -48,10 +48,9 @@ class RegistryDistributedLockTest {
         .satisfies(lease -> assertThat(lease.validity()).isGreaterThan(OWN_TIME.dividedBy(2)));
   }
 
-  /** A service of Spring Integration 7. */
+  /** A service that was written for {@code RedisLockRegistry}. */
   record Service(LockRegistry<DistributedLock> registry) {}
 
-  /** The class names no type parameter, because version 6.5 has none. */
   @Test
   void registry_isInjectedAsARegistryOfDistributedLocks() {
     try (AnnotationConfigApplicationContext context = new AnnotationConfigApplicationContext()) {
@@ -73,7 +72,7 @@ class RegistryDistributedLockTest {
 
   @Test
   void lock_withATime_expiresAlthoughTheRegistryRenewsOtherLocks() throws Exception {
-    DistributedLock timed = (DistributedLock) new HoldfastLockRegistry(client).obtain("job");
+    DistributedLock timed = new HoldfastLockRegistry(client).obtain("job");
     timed.lock(Duration.ofSeconds(3));
 
     client.lock("job").tryAcquire(Duration.ofMinutes(1)).orElseThrow().release();
@@ -84,7 +83,7 @@ class RegistryDistributedLockTest {
   @Test
   void renewLock_ofALockWithATime_givesItAMinuteAsRedisLockRegistryDoes() {
     HoldfastLockRegistry usual = new HoldfastLockRegistry(client);
-    ((DistributedLock) usual.obtain("job")).lock(OWN_TIME);
+    usual.obtain("job").lock(OWN_TIME);
 
     usual.renewLock("job");
 

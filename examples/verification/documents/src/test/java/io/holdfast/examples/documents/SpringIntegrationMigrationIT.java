@@ -42,7 +42,7 @@ class SpringIntegrationMigrationIT extends MigrationFixture {
   @SuppressWarnings("LockNotBeforeTry") // The locks are left to expire.
   void nestedLock_withoutATime_extendsAShorterTime_inBothRegistries() {
     DistributedLock old = registry.obtain("nested");
-    DistributedLock now = (DistributedLock) new HoldfastLockRegistry(locks).obtain("nested");
+    DistributedLock now = new HoldfastLockRegistry(locks).obtain("nested");
     for (DistributedLock lock : List.of(old, now)) {
       lock.lock(Duration.ofSeconds(30));
       lock.lock();
