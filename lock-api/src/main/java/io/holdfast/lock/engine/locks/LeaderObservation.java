@@ -43,7 +43,7 @@ final class LeaderObservation implements LeaderElection.Observation {
     this.poller =
         new Poller<>(
             engine,
-            () -> backend.leader(name, Poller.SUBSCRIPTION_TIME),
+            subscriptionTime -> backend.leader(name, subscriptionTime),
             this::onReply,
             failure ->
                 LOG.debug("Could not read the leader of election '{}'; retrying", name, failure),

@@ -118,16 +118,13 @@ record LockDescriptions(NamedLocks all, LatchWaiters latchWaiters) {
   }
 
   private Map<LockId, Summary> latches(Predicate<LockId> wanted) {
-    long now = all.engine.now();
     Map<LockId, Summary> latches = new HashMap<>();
-    latchWaiters
-        .all()
-        .forEach(waiter -> {
-          LockId id = new LockId(LockType.LATCH, waiter.key.name());
-          if (wanted.test(id)) {
-            latches.computeIfAbsent(id, Summary::new).addWaiter(waiter.elapsedWait(now));
-          }
-        });
+    latchWaiters.forEach((name, waited) -> {
+      LockId id = new LockId(LockType.LATCH, name);
+      if (wanted.test(id)) {
+        latches.computeIfAbsent(id, Summary::new).addWaiter(waited);
+      }
+    });
     return latches;
   }
 

@@ -27,7 +27,7 @@ class PollerRequestsTest {
   private Poller<String> poller(Consumer<String> replyHandler) {
     return new Poller<>(
         engine,
-        () -> {
+        _ -> {
           requests.add(new CompletableFuture<>());
           return requests.get(requests.size() - 1);
         },
