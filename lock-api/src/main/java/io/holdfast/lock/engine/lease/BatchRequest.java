@@ -179,11 +179,12 @@ final class BatchRequest extends GroupRequest {
       engine.cleanup.release(keys.subList(granted, mayHold), isRepeated);
     } finally {
       if (how != null && granted < keys.size()) {
-        failure = failure(keys.get(granted), listeners.get(granted), how);
+        failure = new Failure(keys.get(granted), listeners.get(granted), how);
       }
       for (int i = 0; i < keys.size(); i++) {
         if (i != granted || failure == null) {
-          report(listeners.get(i), i < granted ? AcquireEnd.GRANTED : AcquireEnd.CANCELLED);
+          Acquisition.report(
+              listeners.get(i), i < granted ? AcquireEnd.GRANTED : AcquireEnd.CANCELLED);
         }
       }
       if (reply == null || failure != null) {
@@ -191,14 +192,6 @@ final class BatchRequest extends GroupRequest {
       } else {
         complete(new Result(leases, reply.free(), null, reply.isRetained()));
       }
-    }
-  }
-
-  private static void report(LockEvents.Acquiring listener, AcquireEnd end) {
-    try {
-      listener.ended(end, null);
-    } catch (RuntimeException | LinkageError e) {
-      Actions.log(e);
     }
   }
 }

@@ -57,9 +57,10 @@ public abstract sealed class GroupRequest permits BatchRequest, ProbeRequest {
   /**
    * A request that has failed, or that was refused although its mutex looked free.
    *
-   * @param probe the receiver has to {@linkplain Acquisition#reportProbe report} its end
+   * @param key that of the mutex at which it has failed
+   * @param events the receiver has to {@linkplain Acquisition#reportFailure report} the end to it
    */
-  public record Failure(Acquisition probe, Outcome how) {}
+  public record Failure(LeaseKey key, LockEvents.Acquiring events, Outcome how) {}
 
   final Call call;
   final Engine engine;
@@ -155,14 +156,9 @@ public abstract sealed class GroupRequest permits BatchRequest, ProbeRequest {
     return Acquisition.listener(engine, call.options(), key);
   }
 
-  /** Returns the failure of a request that had no probe of its own. */
-  final Failure failure(LeaseKey key, LockEvents.Acquiring events, Outcome how) {
-    return new Failure(new Acquisition(call, key, events).endedWith(how), how);
-  }
-
-  /** Returns a probe of the first mutex that reports nothing, for the message of an exception. */
-  public final Acquisition asProbe(Outcome how) {
-    return failure(newKey(names.get(0)), LockEvents.Acquiring.UNHEARD, how).probe();
+  /** Returns a key of the first mutex, for the message of an exception. */
+  public final LeaseKey firstKey() {
+    return newKey(names.get(0));
   }
 
   /** Sends a request when it is its turn, if it is still wanted then. Otherwise the stage fails. */

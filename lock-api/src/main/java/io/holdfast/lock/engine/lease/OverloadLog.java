@@ -20,7 +20,7 @@ final class OverloadLog {
     this.refusalWarnings = RateLimit.oncePerMinute(engine.timers);
   }
 
-  void onRefusal(Acquisition waiter, String reason) {
+  void onRefusal(String lockName, boolean isEvicted, boolean isBusy, String reason) {
     if (!refusalWarnings.tryAcquire()) {
       omittedRefusals.incrementAndGet();
       return;
@@ -29,11 +29,9 @@ final class OverloadLog {
     LOG.warn(
         "A call for lock '{}' was refused {}, because {} and {}. This is logged at"
             + " most once a minute.{}",
-        waiter.key.lockName(),
-        waiter.isEvicted() ? "before the end of its wait time" : "without waiting",
-        waiter.hasTimedOut()
-            ? "the lock is busy"
-            : engine.backend.description() + " is unavailable",
+        lockName,
+        isEvicted ? "before the end of its wait time" : "without waiting",
+        isBusy ? "the lock is busy" : engine.backend.description() + " is unavailable",
         reason,
         others == 0 ? "" : " " + others + " more calls were refused since the last warning.");
   }

@@ -138,8 +138,12 @@ final class ProbeRequest extends GroupRequest {
   }
 
   private void endWithoutProbes(int position, Outcome how) {
+    complete(List.of(), 0, failureAt(position, how));
+  }
+
+  private Failure failureAt(int position, Outcome how) {
     LeaseKey key = newKey(names.get(position));
-    complete(List.of(), 0, failure(key, newListener(key), how));
+    return new Failure(key, newListener(key), how);
   }
 
   // ---- the probes
@@ -147,8 +151,15 @@ final class ProbeRequest extends GroupRequest {
   private void startProbes(int count) {
     try {
       for (String name : names.subList(0, count)) {
-        LeaseKey key = newKey(name);
-        probes.add(call.locks().start(new Acquisition(call, key, newListener(key))));
+        // A retry keeps the token, because a grant whose reply was lost would refuse a new one.
+        probes.add(
+            call.locks()
+                .probe(
+                    newKey(name),
+                    call.options(),
+                    call.callerId(),
+                    call.limiter(),
+                    /* usesRetryTime= */ !call.mayWait()));
       }
     } catch (RuntimeException | Error e) {
       abort(new Outcome.Unavailable(e));
@@ -202,11 +213,10 @@ final class ProbeRequest extends GroupRequest {
     List<Acquisition> others = probes.subList(granted.size(), probes.size());
     Failure failure;
     if (!others.isEmpty() && others.get(0).result() == how) {
-      failure = new Failure(others.get(0), how);
+      failure = new Failure(others.get(0).key, others.get(0).events(), how);
       others = others.subList(1, others.size());
     } else {
-      LeaseKey key = newKey(names.get(position));
-      failure = failure(key, newListener(key), how);
+      failure = failureAt(position, how);
     }
     others.forEach(Acquisition::abandon);
     complete(granted, granted.size(), failure);

@@ -2,7 +2,7 @@ package io.holdfast.lock.engine.locks;
 
 import io.holdfast.lock.LockContention;
 import io.holdfast.lock.LockType;
-import io.holdfast.lock.engine.lease.Acquisition;
+import io.holdfast.lock.engine.lease.Attempt;
 import io.holdfast.lock.engine.lease.Grant;
 import io.holdfast.lock.engine.lease.NamedLock;
 import io.holdfast.lock.engine.lease.NamedLocks;
@@ -55,10 +55,9 @@ final class HolderLookup {
    * Completes the future with the outcome, and with what the holder reports. An acquisition that
    * the limit on waiters has refused gets no lookup, because its thread must be free at once.
    */
-  void describe(
-      Acquisition waiter, Outcome.TimedOut timeout, CompletableFuture<Outcome> described) {
-    LockId lock = LockId.of(waiter.key);
-    int callerId = waiter.callerId;
+  void describe(Attempt waiter, Outcome.TimedOut timeout, CompletableFuture<Outcome> described) {
+    LockId lock = LockId.of(waiter.key());
+    int callerId = waiter.callerId();
     if (callerId != OwnerThread.NONE
         && grants(lock.type(), lock.lockName())
             .anyMatch(
