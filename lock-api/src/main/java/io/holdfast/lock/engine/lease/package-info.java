@@ -17,8 +17,8 @@
  *       caller gets a {@code LeaseHandle}, so that a leaked lease can be detected.
  * </ol>
  *
- * <p>A {@code GroupRequest} gets the free mutexes of a multi-lock together, and a {@code
- * LeaseSummary} has the state of their leases.
+ * <p>A {@code LeaseSummary} has the state of the leases of a multi-lock. A {@code LeaseDowngrade}
+ * replaces a write lease by a read lease.
  *
  * <p>Two classes change the remaining time of a lock: {@code LeaseTimeChange} while its lease is in
  * use, and {@code DelayedRelease} after the lease has ended. {@code ExpiringHold} builds {@code

@@ -4,6 +4,7 @@ import io.holdfast.lock.DistributedLock;
 import io.holdfast.lock.DistributedReadWriteLock;
 import io.holdfast.lock.Lease;
 import io.holdfast.lock.LockOptions;
+import io.holdfast.lock.engine.lease.LeaseDowngrade;
 import io.holdfast.lock.engine.lease.LeaseHandle;
 import io.holdfast.lock.spi.LockKind;
 import java.util.concurrent.CompletionStage;

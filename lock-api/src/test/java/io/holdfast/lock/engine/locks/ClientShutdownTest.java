@@ -13,6 +13,7 @@ import io.holdfast.lock.LockOptions;
 import io.holdfast.lock.LockUnavailableException;
 import io.holdfast.lock.engine.DefaultLockClient;
 import io.holdfast.lock.engine.EngineFixture;
+import io.holdfast.lock.engine.StopFixture;
 import io.holdfast.lock.engine.lease.NamedLocks;
 import io.holdfast.lock.engine.runtime.EngineSettings;
 import io.holdfast.lock.spi.LockEvents;

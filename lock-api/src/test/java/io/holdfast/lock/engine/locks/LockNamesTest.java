@@ -2,6 +2,7 @@ package io.holdfast.lock.engine.locks;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.holdfast.lock.spi.LockNameValidator;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

@@ -8,7 +8,7 @@ import io.holdfast.lock.LockList;
 import io.holdfast.lock.LockQuery;
 import io.holdfast.lock.LockReport;
 import io.holdfast.lock.LockType;
-import io.holdfast.lock.engine.locks.OtherLockType;
+import io.holdfast.lock.engine.admin.OtherLockType;
 import io.holdfast.lock.redlock.RedLockClient;
 import java.time.Duration;
 import java.util.List;

@@ -10,7 +10,7 @@ import io.holdfast.lock.LockList;
 import io.holdfast.lock.LockQuery;
 import io.holdfast.lock.LockType;
 import io.holdfast.lock.LockUnavailableException;
-import io.holdfast.lock.engine.locks.OtherLockType;
+import io.holdfast.lock.engine.admin.OtherLockType;
 import java.net.URLEncoder;
 import java.security.Principal;
 import java.util.LinkedHashMap;

@@ -1,0 +1,287 @@
+package io.holdfast.lock.engine.reservation;
+
+import io.holdfast.lock.BackendException;
+import io.holdfast.lock.LockOptions;
+import io.holdfast.lock.engine.lease.Acquisition;
+import io.holdfast.lock.engine.lease.NamedLocks;
+import io.holdfast.lock.engine.lease.Outcome;
+import io.holdfast.lock.engine.lease.OwnerThread;
+import io.holdfast.lock.engine.lease.ReservationRequests;
+import io.holdfast.lock.engine.runtime.Cleanup;
+import io.holdfast.lock.engine.runtime.Engine;
+import io.holdfast.lock.engine.runtime.PendingOperation;
+import io.holdfast.lock.engine.runtime.RequestLimiter;
+import io.holdfast.lock.engine.runtime.Stages;
+import io.holdfast.lock.spi.LeaseKey;
+import io.holdfast.lock.spi.LockEvents;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A call that reserves or resumes all mutexes of a lock, or none. It has one token, and waits for
+ * no other holder. Thread-safe.
+ *
+ * <p>The backend changes one {@link Batch} in a step. The first batch is sent alone, so it decides
+ * between simultaneous calls. The first refusal or failure stops the call: no further request is
+ * sent. When no request is in flight any more, the call undoes its changes, and then ends. Only a
+ * call that is aborted ends before it has undone them.
+ */
+public abstract sealed class ReservationCall implements PendingOperation<Outcome>
+    permits ReserveCall, ResumeCall {
+
+  private static final Logger LOG = LoggerFactory.getLogger(ReservationCall.class);
+
+  /** The mutexes of one request. */
+  static final class Batch {
+    final List<LeaseKey> keys;
+
+    /** Whether a request may have changed the mutexes. */
+    volatile boolean isChanged;
+
+    Batch(List<LeaseKey> keys) {
+      this.keys = keys;
+    }
+  }
+
+  final NamedLocks locks;
+  final Engine engine;
+  final ReservationRequests requests;
+  final LockOptions options;
+  final @Nullable Thread caller;
+  final List<Batch> batches;
+
+  /** Whether a request has got no reply, so that it may still run. */
+  volatile boolean hasLostReply;
+
+  private final List<LockEvents.Acquiring> listeners;
+  private final RequestLimiter limiter;
+  private final long retryUntil;
+  private final Consumer<Outcome> onClose = this::abort;
+  private final AtomicBoolean isEnded = new AtomicBoolean();
+  private final CompletableFuture<Outcome> outcome = new CompletableFuture<>();
+
+  /** Why the call does not succeed; null as long as it may. */
+  private final AtomicReference<@Nullable Outcome> stopped = new AtomicReference<>();
+
+  /**
+   * Creates a call that has not started yet.
+   *
+   * @param caller the thread that will wait for it; null if it is asynchronous
+   */
+  ReservationCall(
+      NamedLocks locks,
+      List<String> names,
+      LockOptions options,
+      ReservationRequests requests,
+      @Nullable Thread caller) {
+    this.locks = locks;
+    this.engine = locks.engine;
+    this.requests = requests;
+    this.options = options;
+    this.caller = caller;
+    this.limiter = engine.groupLimiter(names.size());
+    this.retryUntil = engine.now() + options.retryTime().toNanos();
+    LeaseKey first =
+        new LeaseKey(names.get(0), engine.newToken(), options.leaseTime(), options.retryTime());
+    List<LeaseKey> keys = names.stream().map(first::withName).toList();
+    this.batches = requests.batchesOf(keys).stream().map(Batch::new).toList();
+    this.listeners = keys.stream().map(key -> Acquisition.listener(engine, options, key)).toList();
+  }
+
+  /** Sends the requests. The stage completes when none is in flight. */
+  abstract CompletionStage<?> sendRequests();
+
+  /** Returns the outcome after all requests have succeeded. */
+  abstract Outcome succeed();
+
+  /** Starts to undo the changes. The call waits for the stage. */
+  abstract CompletionStage<?> undo();
+
+  @Override
+  public final CompletionStage<Outcome> outcome() {
+    return outcome;
+  }
+
+  public final ReservationCall start() {
+    Cleanup.PendingRelease pending = engine.cleanup.expectRelease();
+    locks.multiLockCalls.add(onClose);
+    stopIfShuttingDown();
+    Stages.invoke(() -> sendRequests().thenRun(this::endIfSuccessful))
+        .exceptionally(this::stopAfter)
+        .thenCompose(done -> undoIfStopped())
+        .whenComplete((done, thrown) -> pending.end());
+    abortIfStalled();
+    return this;
+  }
+
+  private void stopIfShuttingDown() {
+    if (engine.closed) {
+      stop(new Outcome.Closed());
+    } else if (!locks.mayAcquire.test(OwnerThread.idOf(caller))) {
+      stop(Outcome.Unavailable.shuttingDown());
+    }
+  }
+
+  // ---- requests
+
+  /**
+   * Sends a request when it is its turn, and again after a transient failure within the retry time.
+   *
+   * @return the reply, or null if the call has stopped without one
+   */
+  final <T> CompletionStage<@Nullable T> send(Batch batch, Supplier<CompletionStage<T>> request) {
+    CompletableFuture<@Nullable T> reply = new CompletableFuture<>();
+    attempt(batch, request, reply, /* failures= */ 0);
+    return reply;
+  }
+
+  private <T> void attempt(
+      Batch batch,
+      Supplier<CompletionStage<T>> request,
+      CompletableFuture<@Nullable T> result,
+      int failures) {
+    if (isStopped()) {
+      result.complete(null);
+      return;
+    }
+    limiter
+        .send(() -> isStopped() ? notSent() : engine.invokeWithTimeout(request))
+        .handle((reply, thrown) -> {
+          if (thrown == null) {
+            result.complete(reply);
+          } else if (mayRetry(batch, Stages.unwrap(thrown))) {
+            long delayNanos =
+                Math.min(retryUntil - engine.now(), engine.backoff.retryDelay(failures));
+            engine.timers.schedule(
+                Duration.ofNanos(delayNanos), () -> attempt(batch, request, result, failures + 1));
+          } else {
+            stopAfter(thrown);
+            result.complete(null);
+          }
+          return null;
+        })
+        .exceptionally(error -> { // For example, there was no memory for the timer.
+          stopAfter(error);
+          result.complete(null);
+          return null;
+        });
+  }
+
+  private static <T> CompletionStage<T> notSent() {
+    return CompletableFuture.failedStage(
+        BackendException.transientFailure("the request was not sent", null).withoutEffect());
+  }
+
+  /** Notes what a failed request may have changed, and returns whether to send it again. */
+  private boolean mayRetry(Batch batch, Throwable failure) {
+    if (!(failure instanceof BackendException known && known.isWithoutEffect())) {
+      batch.isChanged = true;
+      hasLostReply = true;
+    }
+    return engine.isWorthRetrying(failure) && !isStopped() && engine.now() - retryUntil < 0;
+  }
+
+  /** Fails a call whose requests wait for their turn, if those before them get no replies. */
+  private void abortIfStalled() {
+    if (!isDone() && (limiter.hasBacklog() || batches.size() > 1)) {
+      Duration timeout = engine.backend.requestTimeout();
+      engine.timers.schedule(
+          timeout,
+          () -> {
+            if (limiter.isStalled() && engine.now() - retryUntil >= 0) {
+              abort(Outcome.Unavailable.withoutReply(timeout));
+            } else {
+              abortIfStalled();
+            }
+          });
+    }
+  }
+
+  // ---- the end
+
+  /** Lets the call fail, unless it has failed for another reason. */
+  final void stop(Outcome how) {
+    stopped.compareAndSet(null, how);
+  }
+
+  private @Nullable Void stopAfter(Throwable thrown) {
+    stop(new Outcome.Unavailable(Stages.unwrap(thrown)));
+    return null;
+  }
+
+  final boolean isStopped() {
+    return stopped.get() != null;
+  }
+
+  private void endIfSuccessful() {
+    stopIfShuttingDown(); // A shutdown that has begun in the meantime waits for no new lease.
+    if (!isStopped() && !end(succeed())) {
+      stop(new Outcome.Cancelled());
+    }
+  }
+
+  private CompletionStage<Void> undoIfStopped() {
+    Outcome how = stopped.get();
+    return how == null
+        ? CompletableFuture.completedStage(null)
+        : Stages.invoke(() -> undo().thenRun(() -> {})).whenComplete((done, thrown) -> end(how));
+  }
+
+  /** Also undoes a success, of which the caller must not have got the result. */
+  @Override
+  public final void cancel() {
+    abort(new Outcome.Cancelled());
+    outcome()
+        .thenAccept(how -> {
+          if (isSuccess(how)) {
+            undo();
+          }
+        });
+  }
+
+  private static boolean isSuccess(Outcome how) {
+    return how instanceof Outcome.Granted || how instanceof Outcome.Reserved;
+  }
+
+  /** Ends the call now, unless it has ended. */
+  private void abort(Outcome how) {
+    if (isEnded.compareAndSet(false, true)) {
+      stop(how);
+      complete(how);
+    }
+  }
+
+  private boolean end(Outcome how) {
+    boolean isFirst = isEnded.compareAndSet(false, true);
+    if (isFirst) {
+      complete(how);
+    }
+    return isFirst;
+  }
+
+  /** Reports a failure only for the first mutex, as for any multi-lock. */
+  private void complete(Outcome how) {
+    try {
+      locks.multiLockCalls.remove(onClose);
+      if (how instanceof Outcome.TimedOut) {
+        listeners.get(0).contended();
+      }
+      how.reportTo(listeners.get(0));
+      Outcome ofOthers = isSuccess(how) ? how : new Outcome.Cancelled();
+      listeners.stream().skip(1).forEach(ofOthers::reportTo);
+    } catch (RuntimeException | LinkageError e) {
+      LOG.error("A listener for the events of locks threw an exception", e);
+    } finally {
+      outcome.complete(how);
+    }
+  }
+}
