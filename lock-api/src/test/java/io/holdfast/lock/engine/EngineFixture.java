@@ -38,7 +38,7 @@ public final class EngineFixture {
 
   /** Makes an asynchronous lease count as acquired by that thread. */
   public static Lease acquiredBy(Thread thread, Lease lease) {
-    ((LeaseHandle) lease).managedLease().interruptOnLoss(thread);
+    ((LeaseHandle) lease).managedLease().setHolderThread(thread);
     return lease;
   }
 

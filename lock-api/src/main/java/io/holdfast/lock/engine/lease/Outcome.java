@@ -44,8 +44,8 @@ public sealed interface Outcome {
    */
   record TimedOut(Supplier<String> inWords, LockContention contention) implements Outcome {
 
-    /** Creates an outcome without a known holder. */
-    public static TimedOut withoutReply() {
+    /** Creates an outcome for which no reply has named the holder. */
+    public static TimedOut withUnknownHolder() {
       return new TimedOut(() -> "", LockContention.UNKNOWN);
     }
 

@@ -33,7 +33,7 @@ final class RecentReplies {
   /** Called if the queue has further acquisitions, for which this client is now a holder. */
   void onGranted(long now) {
     cause = Cause.LOCK;
-    refusal = Outcome.TimedOut.withoutReply();
+    refusal = Outcome.TimedOut.withUnknownHolder();
     grantedAt = now;
   }
 

@@ -144,8 +144,8 @@ public final class ReservationRequests {
           how ->
               result.completeExceptionally(
                   BackendException.transientFailure("the lock client was closed", null));
-      locks.multiLockCalls.add(onClose);
-      var _ = result.whenComplete((reply, thrown) -> locks.multiLockCalls.remove(onClose));
+      locks.callsOutsideQueues.add(onClose);
+      var _ = result.whenComplete((reply, thrown) -> locks.callsOutsideQueues.remove(onClose));
       if (engine.closed) {
         onClose.accept(new Outcome.Closed());
       }

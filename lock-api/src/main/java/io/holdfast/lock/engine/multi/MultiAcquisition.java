@@ -170,7 +170,7 @@ public final class MultiAcquisition implements PendingOperation<Outcome> {
   }
 
   public MultiAcquisition start() {
-    locks.multiLockCalls.add(onClose);
+    locks.callsOutsideQueues.add(onClose);
     acquireNext();
     return this;
   }
@@ -445,7 +445,7 @@ public final class MultiAcquisition implements PendingOperation<Outcome> {
       giveUp(how);
     } else if (parts.stream().allMatch(Lease::isHeld)) {
       // Only now, when nothing starts again: a later loss is one of the lease that the caller gets.
-      parts.forEach(lease -> lease.managedLease().interruptOnLoss(ownerThread));
+      parts.forEach(lease -> lease.managedLease().setHolderThread(ownerThread));
       end(new Outcome.Granted(new MultiLease(locks.engine, parts)));
       if (cancelled) {
         releaseAll();
@@ -455,7 +455,7 @@ public final class MultiAcquisition implements PendingOperation<Outcome> {
       window = names.size();
       acquireNext();
     } else {
-      giveUp(Outcome.TimedOut.withoutReply());
+      giveUp(Outcome.TimedOut.withUnknownHolder());
     }
   }
 
@@ -491,7 +491,7 @@ public final class MultiAcquisition implements PendingOperation<Outcome> {
   }
 
   private void unregister() {
-    locks.multiLockCalls.remove(onClose);
+    locks.callsOutsideQueues.remove(onClose);
     if (place != null) {
       place.release();
     }

@@ -113,7 +113,7 @@ public abstract sealed class ReservationCall implements PendingOperation<Outcome
 
   public final ReservationCall start() {
     Cleanup.PendingRelease pending = engine.cleanup.expectRelease();
-    locks.multiLockCalls.add(onClose);
+    locks.callsOutsideQueues.add(onClose);
     stopIfShuttingDown();
     Stages.invoke(() -> sendRequests().thenRun(this::endIfSuccessful))
         .exceptionally(this::stopAfter)
@@ -271,7 +271,7 @@ public abstract sealed class ReservationCall implements PendingOperation<Outcome
   /** Reports a failure only for the first mutex, as for any multi-lock. */
   private void complete(Outcome how) {
     try {
-      locks.multiLockCalls.remove(onClose);
+      locks.callsOutsideQueues.remove(onClose);
       if (how instanceof Outcome.TimedOut) {
         listeners.get(0).contended();
       }

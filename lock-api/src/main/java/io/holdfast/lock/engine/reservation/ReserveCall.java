@@ -153,9 +153,9 @@ public final class ReserveCall extends ReservationCall {
               return pause(wait.pauses())
                   .thenCompose(done -> reserve(batch, extendsOthers, 0, wait.afterPause()));
             }
-            stop(Outcome.TimedOut.withoutReply());
+            stop(Outcome.TimedOut.withUnknownHolder());
           } else if (reply != null) {
-            stop(Outcome.TimedOut.withoutReply());
+            stop(Outcome.TimedOut.withUnknownHolder());
           }
           return DONE;
         });

@@ -48,7 +48,7 @@ public final class ResumeCall extends ReservationCall {
     return send(batch, () -> requests.backend.resume(batch.keys, requests.id))
         .thenAccept(reply -> {
           if (reply != null && reply.isEmpty()) {
-            stop(Outcome.TimedOut.withoutReply());
+            stop(Outcome.TimedOut.withUnknownHolder());
           } else if (reply != null) {
             batch.isChanged = true;
             replies.put(batch, reply);
@@ -83,7 +83,7 @@ public final class ResumeCall extends ReservationCall {
   @Override
   Outcome succeed() {
     List<LeaseHandle> parts = leases;
-    parts.forEach(part -> part.managedLease().interruptOnLoss(caller));
+    parts.forEach(part -> part.managedLease().setHolderThread(caller));
     return new Outcome.Granted(parts.size() == 1 ? parts.get(0) : new MultiLease(engine, parts));
   }
 

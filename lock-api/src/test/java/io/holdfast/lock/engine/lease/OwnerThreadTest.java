@@ -65,7 +65,7 @@ class OwnerThreadTest {
             super.interrupt();
           }
         };
-    ((LeaseHandle) lease).managedLease().interruptOnLoss(releasing);
+    ((LeaseHandle) lease).managedLease().setHolderThread(releasing);
 
     fixture.runtime.advance(LEASE_TIME);
     releasing.join();
