@@ -1,6 +1,5 @@
 package io.holdfast.lock.engine.lease;
 
-import io.holdfast.lock.BackendException;
 import io.holdfast.lock.Lease;
 import io.holdfast.lock.LockUnavailableException;
 import io.holdfast.lock.LossReason;
@@ -111,28 +110,22 @@ public final class LeaseConversion {
    * @param from the position of its first mutex
    */
   private CompletionStage<@Nullable Void> convert(List<LeaseKey> batch, int from) {
-    AtomicReference<@Nullable Throwable> lostReply = new AtomicReference<>();
-    return requests
-        .sendUntilAnswered(
-            batch,
-            () -> requests.backend.convert(batch, requests.id, time),
-            thrown -> {
-              if (!(thrown instanceof BackendException known && known.isWithoutEffect())) {
-                lostReply.set(thrown);
-              }
-              return mayWaitAfter(thrown);
-            })
+    ReservationRequests.Repeated<List<ReleaseReply>> request =
+        requests.untilAnswered(
+            batch, () -> requests.backend.convert(batch, requests.id, time), this::mayWaitAfter);
+    return request
+        .start()
         .handle((replies, thrown) -> {
           if (thrown != null) {
             failure.compareAndSet(null, Stages.unwrap(thrown));
             result.complete(false);
-          } else if (lostReply.get() == null || from > 0) {
+          } else if (request.lostReply() == null || from > 0) {
             // No call can resume a later batch, because the first one has not been sent.
             for (int i = 0; i < replies.size(); i++) {
               onReply(parts.get(from + i).managedLease(), replies.get(i));
             }
           } else if (!replies.stream().allMatch(ReleaseReply.RELEASED::equals)) {
-            failure.compareAndSet(null, lostReply.get()); // It may have been resumed since.
+            failure.compareAndSet(null, request.lostReply()); // It may have been resumed since.
           }
           return null;
         });

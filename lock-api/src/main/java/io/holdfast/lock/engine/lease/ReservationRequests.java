@@ -3,6 +3,7 @@ package io.holdfast.lock.engine.lease;
 import io.holdfast.lock.BackendException;
 import io.holdfast.lock.engine.runtime.Cleanup;
 import io.holdfast.lock.engine.runtime.Engine;
+import io.holdfast.lock.engine.runtime.RetryingRequest;
 import io.holdfast.lock.engine.runtime.Stages;
 import io.holdfast.lock.spi.LeaseKey;
 import io.holdfast.lock.spi.LockKind;
@@ -74,78 +75,69 @@ public final class ReservationRequests {
   }
 
   /**
-   * Sends a request that replaces grants without a lease by a reservation. Repeats it until it has
-   * a reply, or until the grants have expired. Closing the client waits for it.
+   * Creates a request that replaces grants without a lease by a reservation. It is repeated until
+   * it has a reply, or until the grants have expired. Closing the client waits for it.
    *
    * @param keepsWaiting receives each failure, and tells whether the caller awaits the next attempt
-   * @return the reply, or the first failure after which the caller does not wait
    */
-  public <T> CompletionStage<T> sendUntilAnswered(
+  public <T> Repeated<T> untilAnswered(
       List<LeaseKey> grants,
       Supplier<CompletionStage<T>> request,
       Predicate<Throwable> keepsWaiting) {
     long leaseNanos =
         grants.stream().mapToLong(key -> key.leaseTime().toNanos()).max().orElseThrow();
-    Repeated<T> repeated = new Repeated<>(request, keepsWaiting, leaseNanos);
-    repeated.send(/* failures= */ 0);
-    return repeated.result;
+    return new Repeated<>(
+        request, keepsWaiting, engine.now() + engine.replyLimitNanos() + leaseNanos);
   }
 
-  private final class Repeated<T> {
+  /** A request that continues in the background when its caller no longer waits. */
+  public final class Repeated<T> extends RetryingRequest<T> {
 
-    private final Supplier<CompletionStage<T>> request;
     private final Predicate<Throwable> keepsWaiting;
-    private final long expiresAt;
-    private final CompletableFuture<T> result = new CompletableFuture<>();
-    private final Cleanup.PendingRelease pending = engine.cleanup.expectRelease();
+    private final CompletableFuture<T> answer = new CompletableFuture<>();
+    private final Consumer<Outcome> onClose =
+        how ->
+            answer.completeExceptionally(
+                BackendException.transientFailure("the lock client was closed", null));
 
-    Repeated(
-        Supplier<CompletionStage<T>> request, Predicate<Throwable> keepsWaiting, long leaseNanos) {
-      this.request = () -> engine.invokeWithTimeout(request);
+    private Repeated(
+        Supplier<CompletionStage<T>> request, Predicate<Throwable> keepsWaiting, long expiresAt) {
+      super(engine, engine.groupLimiter(mutexCount), expiresAt, request);
       this.keepsWaiting = keepsWaiting;
-      this.expiresAt = engine.now() + engine.replyLimitNanos() + leaseNanos;
     }
 
-    void send(int failures) {
-      // A caller waits for the first attempt, so only a large lock queues that attempt.
-      boolean isQueued = failures > 0 || mutexCount > Engine.SMALL_CALL;
-      if (isQueued && failures == 0) {
-        failAtClose();
-      }
-      CompletionStage<T> sent =
-          isQueued ? engine.groupLimiter(mutexCount).send(request) : Stages.invoke(request);
-      sent.handle(
-              (reply, thrown) -> {
-                boolean isLast = thrown == null || engine.now() - expiresAt >= 0;
-                if (isLast || !keepsWaiting.test(Stages.unwrap(thrown))) {
-                  Stages.complete(result, reply, thrown);
-                }
-                if (isLast) {
-                  pending.end();
-                } else {
-                  if (!isQueued) {
-                    failAtClose();
-                  }
-                  long delayNanos = engine.backoff.retryDelay(failures);
-                  engine.timers.schedule(Duration.ofNanos(delayNanos), () -> send(failures + 1));
-                }
-                return null;
-              })
-          .exceptionally(error -> { // For example, there was no memory for the timer.
-            result.completeExceptionally(Stages.unwrap(error));
+    /** Returns the reply, or the first failure after which the caller does not wait. */
+    public CompletionStage<T> start() {
+      Cleanup.PendingRelease pending = engine.cleanup.expectRelease();
+      result()
+          .whenComplete((reply, thrown) -> {
+            Stages.complete(answer, reply, thrown);
             pending.end();
-            return null;
           });
+      // A caller waits for the first attempt, so only a large lock queues that attempt.
+      if (mutexCount > Engine.SMALL_CALL) {
+        failAtClose();
+        send();
+      } else {
+        sendNow();
+      }
+      return answer;
+    }
+
+    @Override
+    protected boolean mayRetry(Throwable failure) {
+      if (!keepsWaiting.test(failure)) {
+        answer.completeExceptionally(failure);
+      }
+      failAtClose();
+      return true;
     }
 
     /** Called before the request waits for a timer, because a closed client has none. */
     private void failAtClose() {
-      Consumer<Outcome> onClose =
-          how ->
-              result.completeExceptionally(
-                  BackendException.transientFailure("the lock client was closed", null));
-      locks.callsOutsideQueues.add(onClose);
-      var _ = result.whenComplete((reply, thrown) -> locks.callsOutsideQueues.remove(onClose));
+      if (locks.callsOutsideQueues.add(onClose)) {
+        var _ = answer.whenComplete((reply, thrown) -> locks.callsOutsideQueues.remove(onClose));
+      }
       if (engine.closed) {
         onClose.accept(new Outcome.Closed());
       }

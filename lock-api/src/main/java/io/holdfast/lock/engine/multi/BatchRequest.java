@@ -1,21 +1,19 @@
 package io.holdfast.lock.engine.multi;
 
-import com.google.errorprone.annotations.concurrent.GuardedBy;
-import io.holdfast.lock.BackendException;
 import io.holdfast.lock.engine.lease.Acquisition;
 import io.holdfast.lock.engine.lease.LeaseHandle;
 import io.holdfast.lock.engine.lease.ManagedLease;
 import io.holdfast.lock.engine.lease.Outcome;
-import io.holdfast.lock.engine.runtime.Cleanup;
+import io.holdfast.lock.engine.runtime.RetryingRequest;
 import io.holdfast.lock.engine.runtime.Stages;
 import io.holdfast.lock.spi.AcquireReply;
 import io.holdfast.lock.spi.BatchReply;
 import io.holdfast.lock.spi.LeaseKey;
 import io.holdfast.lock.spi.LockEvents;
 import io.holdfast.lock.spi.LockEvents.AcquireEnd;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,21 +34,8 @@ final class BatchRequest extends GroupRequest {
 
   private final List<LeaseKey> keys;
   private final List<LockEvents.Acquiring> listeners;
-  private final long retryUntil;
-
-  @GuardedBy("this")
-  private boolean isEnded;
-
-  /** Not null while the request is in flight, so that closing the client waits for the reply. */
-  @GuardedBy("this")
-  private Cleanup.@Nullable PendingRelease inFlight;
-
-  /** Whether an attempt may have taken mutexes without a grant that could be used. */
-  @GuardedBy("this")
-  private boolean hasLostReply;
-
-  // Only the one attempt that has just failed uses it.
-  private int failures;
+  private final Attempts attempts;
+  private final AtomicBoolean isEnded = new AtomicBoolean();
 
   BatchRequest(Call call, List<String> names) {
     super(call, names);
@@ -62,77 +47,63 @@ final class BatchRequest extends GroupRequest {
       keys.add(key);
       listeners.add(newListener(key));
     }
-    this.retryUntil = engine.now() + (call.mayWait() ? 0 : call.options().retryTime().toNanos());
+    this.attempts =
+        new Attempts(engine.now() + (call.mayWait() ? 0 : call.options().retryTime().toNanos()));
   }
 
   @Override
   void send() {
-    sendInTurn(this::begin, () -> engine.backend.acquireAll(keys, !call.mayWait()))
-        .handle(this::onReply)
-        .exceptionally(this::onThrown);
-    abortIfStalled(this::isDeferred);
+    attempts.result().handle(this::onResult).exceptionally(this::onThrown);
+    attempts.send();
   }
 
-  private synchronized boolean begin() {
-    if (!isEnded) {
-      inFlight = engine.cleanup.expectRelease();
+  private final class Attempts extends RetryingRequest<BatchReply> {
+
+    Attempts(long retryUntil) {
+      super(
+          engine,
+          call.limiter(),
+          retryUntil,
+          () -> engine.backend.acquireAll(keys, !call.mayWait()));
     }
-    return !isEnded;
-  }
 
-  private synchronized boolean isDeferred() {
-    return !isEnded && inFlight == null;
-  }
-
-  private @Nullable Void onReply(@Nullable BatchReply reply, @Nullable Throwable thrown) {
-    boolean isLost =
-        reply == null
-            ? !(Stages.unwrap(thrown) instanceof BackendException known && known.isWithoutEffect())
-            : isExpired(reply);
-    Cleanup.PendingRelease pending;
-    boolean isLate;
-    boolean mayHoldOthers;
-    synchronized (this) {
-      pending = inFlight;
-      inFlight = null;
-      hasLostReply |= isLost;
-      mayHoldOthers = hasLostReply;
-      isLate = isEnded;
-      isEnded |= reply != null && !isLost;
+    @Override
+    public void send() {
+      abortIfRefused(); // A shutdown may have begun since the last attempt.
+      super.send();
+      abortIfStalled(() -> isWanted() && !isInFlight());
     }
-    try {
-      if (isLate) {
-        if (isLost || (reply != null && !reply.grants().isEmpty())) {
-          engine.cleanup.release(keys, isLost); // The first release may have overtaken the request.
-        }
-      } else if (reply == null) {
-        retryOrEnd(new Outcome.Unavailable(Stages.unwrap(thrown)));
-      } else if (isLost) {
-        retryOrEnd(Outcome.Unavailable.expiredGrant());
-      } else {
-        onGranted(reply, mayHoldOthers);
+
+    @Override
+    protected boolean isWanted() {
+      return !isEnded.get();
+    }
+
+    @Override
+    protected @Nullable Throwable failureIn(BatchReply reply) {
+      boolean isExpired =
+          !reply.grants().isEmpty()
+              && ManagedLease.isExpiredAtStart(engine, call.options(), reply.grants().get(0));
+      return isExpired ? Outcome.Unavailable.expiredGrant().cause() : null;
+    }
+
+    @Override
+    protected void onLostReply() {
+      if (isEnded.get()) {
+        engine.cleanup.release(keys, true); // The first release may have overtaken the request.
       }
-    } finally {
-      if (pending != null) {
-        pending.end();
-      }
+    }
+  }
+
+  private @Nullable Void onResult(@Nullable BatchReply reply, @Nullable Throwable thrown) {
+    if (reply == null) {
+      abort(new Outcome.Unavailable(Stages.unwrap(thrown)));
+    } else if (isEnded.compareAndSet(false, true)) {
+      onGranted(reply, attempts.lostReply() != null);
+    } else if (!reply.grants().isEmpty()) {
+      engine.cleanup.release(keys, false); // As after a lost reply.
     }
     return null;
-  }
-
-  private boolean isExpired(BatchReply reply) {
-    return !reply.grants().isEmpty()
-        && ManagedLease.isExpiredAtStart(engine, call.options(), reply.grants().get(0));
-  }
-
-  private void retryOrEnd(Outcome.Unavailable failure) {
-    long leftNanos = retryUntil - engine.now();
-    if (!engine.isWorthRetrying(failure.cause()) || leftNanos <= 0) {
-      abort(failure);
-    } else {
-      long delayNanos = Math.min(leftNanos, engine.backoff.retryDelay(failures++));
-      engine.timers.schedule(Duration.ofNanos(delayNanos), this::start);
-    }
   }
 
   private void onGranted(BatchReply reply, boolean mayHoldOthers) {
@@ -153,17 +124,11 @@ final class BatchRequest extends GroupRequest {
 
   @Override
   void abort(Outcome how) {
-    boolean mayHoldAll;
-    boolean isRepeated;
-    synchronized (this) {
-      if (isEnded) {
-        return;
-      }
-      isEnded = true;
-      mayHoldAll = hasLostReply || inFlight != null;
-      isRepeated = hasLostReply;
+    if (isEnded.compareAndSet(false, true)) {
+      boolean isInFlight = attempts.isInFlight();
+      boolean hasLostReply = attempts.lostReply() != null;
+      end(List.of(), null, how, isInFlight || hasLostReply ? keys.size() : 0, hasLostReply);
     }
-    end(List.of(), null, how, mayHoldAll ? keys.size() : 0, isRepeated);
   }
 
   /**

@@ -1,6 +1,5 @@
 package io.holdfast.lock.engine.multi;
 
-import io.holdfast.lock.BackendException;
 import io.holdfast.lock.LockOptions;
 import io.holdfast.lock.engine.lease.Acquisition;
 import io.holdfast.lock.engine.lease.LeaseHandle;
@@ -16,7 +15,6 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -113,12 +111,18 @@ abstract sealed class GroupRequest permits BatchRequest, ProbeRequest {
 
   /** Sends the request, unless the client is closed or refuses the caller. */
   final void start() {
-    Outcome refusal = refusal();
-    if (refusal == null) {
+    if (!abortIfRefused()) {
       send();
-    } else {
+    }
+  }
+
+  /** Returns whether the caller may not get a lock now, which ends the request. */
+  final boolean abortIfRefused() {
+    Outcome refusal = refusal();
+    if (refusal != null) {
       abort(refusal);
     }
+    return refusal != null;
   }
 
   abstract void send();
@@ -165,31 +169,12 @@ abstract sealed class GroupRequest permits BatchRequest, ProbeRequest {
     return newKey(names.get(0));
   }
 
-  /** Sends a request when it is its turn, if it is still wanted then. Otherwise the stage fails. */
-  final <T> CompletionStage<T> sendInTurn(
-      BooleanSupplier isWanted, Supplier<CompletionStage<T>> request) {
-    return call.limiter()
-        .send(() ->
-            isWanted.getAsBoolean()
-                ? engine.invokeWithTimeout(request)
-                : CompletableFuture.failedStage(
-                    BackendException.transientFailure("the request was not sent", null)
-                        .withoutEffect()));
-  }
-
   /** Fails a request that waits for its turn, if the requests before it get no replies. */
   final void abortIfStalled(BooleanSupplier isDeferred) {
-    if (call.limiter().hasBacklog() && isDeferred.getAsBoolean()) {
-      Duration timeout = engine.backend.requestTimeout();
-      engine.timers.schedule(
-          timeout,
-          () -> {
-            if (call.limiter().isStalled() && isDeferred.getAsBoolean()) {
-              abort(Outcome.Unavailable.withoutReply(timeout));
-            } else {
-              abortIfStalled(isDeferred);
-            }
-          });
-    }
+    call.limiter()
+        .watchForStall(
+            () -> call.limiter().hasBacklog() && isDeferred.getAsBoolean(),
+            isDeferred,
+            () -> abort(Outcome.Unavailable.withoutReply(engine.backend.requestTimeout())));
   }
 }

@@ -4,6 +4,7 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.holdfast.lock.engine.lease.Acquisition;
 import io.holdfast.lock.engine.lease.LeaseHandle;
 import io.holdfast.lock.engine.lease.Outcome;
+import io.holdfast.lock.engine.runtime.RetryingRequest;
 import io.holdfast.lock.engine.runtime.Stages;
 import io.holdfast.lock.spi.LeaseKey;
 import java.util.ArrayList;
@@ -80,7 +81,9 @@ final class ProbeRequest extends GroupRequest {
     }
     for (int i = 0; i < names.size() && isLookNeeded(i); i++) {
       int position = i;
-      sendInTurn(() -> isLookNeeded(position), () -> looksFree(names.get(position)))
+      call.limiter()
+          .send(() ->
+              isLookNeeded(position) ? looksFree(names.get(position)) : RetryingRequest.notSent())
           .handle((isFree, failure) -> onLook(position, isFree, failure))
           .exceptionally(this::onThrown);
     }
@@ -94,9 +97,10 @@ final class ProbeRequest extends GroupRequest {
   }
 
   private CompletionStage<Boolean> looksFree(String name) {
-    return call.locks().isUsedHere(name)
-        ? CompletableFuture.completedStage(!call.locks().isWantedHere(name))
-        : engine.backend.looksFree(name);
+    return engine.invokeWithTimeout(() ->
+        call.locks().isUsedHere(name)
+            ? CompletableFuture.completedStage(!call.locks().isWantedHere(name))
+            : engine.backend.looksFree(name));
   }
 
   private synchronized boolean isLookNeeded(int position) {

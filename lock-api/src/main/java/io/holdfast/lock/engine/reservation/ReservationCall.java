@@ -1,6 +1,5 @@
 package io.holdfast.lock.engine.reservation;
 
-import io.holdfast.lock.BackendException;
 import io.holdfast.lock.LockOptions;
 import io.holdfast.lock.engine.lease.Acquisition;
 import io.holdfast.lock.engine.lease.NamedLocks;
@@ -11,10 +10,10 @@ import io.holdfast.lock.engine.runtime.Cleanup;
 import io.holdfast.lock.engine.runtime.Engine;
 import io.holdfast.lock.engine.runtime.PendingOperation;
 import io.holdfast.lock.engine.runtime.RequestLimiter;
+import io.holdfast.lock.engine.runtime.RetryingRequest;
 import io.holdfast.lock.engine.runtime.Stages;
 import io.holdfast.lock.spi.LeaseKey;
 import io.holdfast.lock.spi.LockEvents;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -119,7 +118,10 @@ public abstract sealed class ReservationCall implements PendingOperation<Outcome
         .exceptionally(this::stopAfter)
         .thenCompose(done -> undoIfStopped())
         .whenComplete((done, thrown) -> pending.end());
-    abortIfStalled();
+    limiter.watchForStall(
+        () -> !isDone() && (limiter.hasBacklog() || batches.size() > 1),
+        () -> engine.now() - retryUntil >= 0,
+        () -> abort(Outcome.Unavailable.withoutReply(engine.backend.requestTimeout())));
     return this;
   }
 
@@ -139,71 +141,21 @@ public abstract sealed class ReservationCall implements PendingOperation<Outcome
    * @return the reply, or null if the call has stopped without one
    */
   final <T> CompletionStage<@Nullable T> send(Batch batch, Supplier<CompletionStage<T>> request) {
-    CompletableFuture<@Nullable T> reply = new CompletableFuture<>();
-    attempt(batch, request, reply, /* failures= */ 0);
-    return reply;
-  }
-
-  private <T> void attempt(
-      Batch batch,
-      Supplier<CompletionStage<T>> request,
-      CompletableFuture<@Nullable T> result,
-      int failures) {
-    if (isStopped()) {
-      result.complete(null);
-      return;
-    }
-    limiter
-        .send(() -> isStopped() ? notSent() : engine.invokeWithTimeout(request))
-        .handle((reply, thrown) -> {
-          if (thrown == null) {
-            result.complete(reply);
-          } else if (mayRetry(batch, Stages.unwrap(thrown))) {
-            long delayNanos =
-                Math.min(retryUntil - engine.now(), engine.backoff.retryDelay(failures));
-            engine.timers.schedule(
-                Duration.ofNanos(delayNanos), () -> attempt(batch, request, result, failures + 1));
-          } else {
-            stopAfter(thrown);
-            result.complete(null);
+    RetryingRequest<T> attempts =
+        new RetryingRequest<>(engine, limiter, retryUntil, request) {
+          @Override
+          protected boolean isWanted() {
+            return !isStopped();
           }
-          return null;
-        })
-        .exceptionally(error -> { // For example, there was no memory for the timer.
-          stopAfter(error);
-          result.complete(null);
-          return null;
-        });
-  }
 
-  private static <T> CompletionStage<T> notSent() {
-    return CompletableFuture.failedStage(
-        BackendException.transientFailure("the request was not sent", null).withoutEffect());
-  }
-
-  /** Notes what a failed request may have changed, and returns whether to send it again. */
-  private boolean mayRetry(Batch batch, Throwable failure) {
-    if (!(failure instanceof BackendException known && known.isWithoutEffect())) {
-      batch.isChanged = true;
-      hasLostReply = true;
-    }
-    return engine.isWorthRetrying(failure) && !isStopped() && engine.now() - retryUntil < 0;
-  }
-
-  /** Fails a call whose requests wait for their turn, if those before them get no replies. */
-  private void abortIfStalled() {
-    if (!isDone() && (limiter.hasBacklog() || batches.size() > 1)) {
-      Duration timeout = engine.backend.requestTimeout();
-      engine.timers.schedule(
-          timeout,
-          () -> {
-            if (limiter.isStalled() && engine.now() - retryUntil >= 0) {
-              abort(Outcome.Unavailable.withoutReply(timeout));
-            } else {
-              abortIfStalled();
-            }
-          });
-    }
+          @Override
+          protected void onLostReply() {
+            batch.isChanged = true;
+            hasLostReply = true;
+          }
+        };
+    attempts.send();
+    return attempts.result().handle((reply, thrown) -> thrown == null ? reply : stopAfter(thrown));
   }
 
   // ---- the end
@@ -213,7 +165,7 @@ public abstract sealed class ReservationCall implements PendingOperation<Outcome
     stopped.compareAndSet(null, how);
   }
 
-  private @Nullable Void stopAfter(Throwable thrown) {
+  private <T> @Nullable T stopAfter(Throwable thrown) {
     stop(new Outcome.Unavailable(Stages.unwrap(thrown)));
     return null;
   }

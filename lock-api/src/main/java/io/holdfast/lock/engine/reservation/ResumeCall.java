@@ -103,7 +103,9 @@ public final class ResumeCall extends ReservationCall {
   }
 
   private CompletionStage<?> putBack(Batch batch) {
-    return requests.sendUntilAnswered(
-        batch.keys, () -> requests.backend.putBack(batch.keys, requests.id), failure -> false);
+    return requests
+        .untilAnswered(
+            batch.keys, () -> requests.backend.putBack(batch.keys, requests.id), failure -> false)
+        .start();
   }
 }
