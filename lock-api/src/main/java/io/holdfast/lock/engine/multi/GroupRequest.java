@@ -75,35 +75,6 @@ abstract sealed class GroupRequest permits BatchRequest, ProbeRequest {
     this.names = names;
   }
 
-  /** Returns the fewest mutexes for which a request is faster than acquiring them one by one. */
-  static int minSize(Engine engine) {
-    return engine.backend.acquisitionBatchSize() > 0 ? 2 : 3;
-  }
-
-  /** Returns the most mutexes of one request. */
-  static int maxSize(Engine engine) {
-    int batchSize = engine.backend.acquisitionBatchSize();
-    return batchSize > 0 ? batchSize : ProbeRequest.MAX_MUTEXES;
-  }
-
-  /** Creates a request that is not started yet. */
-  static GroupRequest of(Call call, List<String> names) {
-    int batchSize = call.engine().backend.acquisitionBatchSize();
-    // The size is zero until a backend has connected, which may have happened just now.
-    return names.size() <= batchSize
-        ? new BatchRequest(call, names)
-        : ofProbes(call, names, /* looksFirst= */ true);
-  }
-
-  /**
-   * Creates a request that also gets retained mutexes, for at most {@link #maxSize} names.
-   *
-   * @param looksFirst false to assume that all mutexes are free
-   */
-  static GroupRequest ofProbes(Call call, List<String> names, boolean looksFirst) {
-    return new ProbeRequest(call, names, looksFirst);
-  }
-
   /** Returns a stage that fails only if a step has thrown, as while the memory is full. */
   final CompletionStage<Result> result() {
     return result;

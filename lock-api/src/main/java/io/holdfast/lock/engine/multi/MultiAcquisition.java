@@ -11,15 +11,14 @@ import io.holdfast.lock.engine.lease.NamedLocks;
 import io.holdfast.lock.engine.lease.Outcome;
 import io.holdfast.lock.engine.lease.OwnerThread;
 import io.holdfast.lock.engine.lease.WaitLimit.Place;
+import io.holdfast.lock.engine.multi.RequestPlanner.Way;
 import io.holdfast.lock.engine.runtime.Cleanup;
 import io.holdfast.lock.engine.runtime.PendingOperation;
 import io.holdfast.lock.engine.runtime.Stages;
 import io.holdfast.lock.spi.LeaseKey;
 import io.holdfast.lock.spi.LockKind;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
@@ -44,16 +43,8 @@ import org.jspecify.annotations.Nullable;
  * together                    granted  granted
  * </pre>
  *
- * <p>A call without a wait time needs no order. It tries a busy mutex before it takes any other, so
- * that it refuses no other call if it fails. It still has to try that mutex, which may have dead
- * waiters. A mutex that this client holds or requests is always acquired alone, because the client
- * may have to serve other calls first.
- *
- * <p>A retained mutex is probably unused, so every call takes it in order. No script can do that,
- * so the mutexes from there on are requested with probes, which recall all retained ones together.
- *
- * <p>After a conflict the groups start small, and grow with each success. So a conflict wastes only
- * a few times the work that has succeeded since the last one.
+ * <p>The {@link RequestPlanner} chooses the groups, and how they are requested. A call with a wait
+ * time always waits for its first missing mutex. A call without one needs no order.
  *
  * <p>Only one result is awaited at a time, and only its arrival changes the fields. If a lease is
  * lost while the others are being acquired, everything starts again. Once the call has a place
@@ -66,19 +57,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class MultiAcquisition implements PendingOperation<Outcome> {
 
-  private static final int WINDOW_AFTER_CONFLICT = 4;
-
-  /** The most mutexes of the first group that starts at a retained one. Later groups grow. */
-  private static final int FIRST_PROBE_WINDOW = 32;
-
-  /** The most mutexes that a call without a wait time takes one by one from several servers. */
-  private static final int MAX_ONE_BY_ONE = 8;
-
-  /** After so many free mutexes a conflict is unlikely, and looks would double the requests. */
-  private static final int FREE_BEFORE_NO_LOOK = 1_024;
-
-  private static final int NONE = -1;
-
   private static final Comparator<ManagedLease> BY_DEADLINE =
       (one, other) -> Long.signum(one.deadline() - other.deadline());
 
@@ -90,6 +68,7 @@ public final class MultiAcquisition implements PendingOperation<Outcome> {
   private final @Nullable Thread ownerThread;
   private final @Nullable Place place;
   private final GroupRequest.Call call;
+  private final RequestPlanner planner;
   private final Consumer<Outcome> onClose = this::abortAndAwait;
   private final CompletableFuture<Outcome> outcome = new CompletableFuture<>();
 
@@ -102,25 +81,8 @@ public final class MultiAcquisition implements PendingOperation<Outcome> {
   /** The position of the first name without a lease. */
   private int missing;
 
-  /** The position of the mutex that a group has not got, or {@link #NONE}. */
-  private int busy = NONE;
-
-  /** For how long a call without a wait time may wait for that mutex: see {@link #onFailure}. */
+  /** For how long a call without a wait time may wait for a busy mutex: see {@link #onFailure}. */
   private Duration grace = Duration.ZERO;
-
-  /** The most mutexes of the next group. */
-  private int window;
-
-  /** How many mutexes the groups have got since the last conflict. */
-  private int freeInARow;
-
-  /**
-   * Whether the next group needs probes although there is a script, because of a retained mutex.
-   */
-  private boolean needsProbes;
-
-  /** The most mutexes of such a group. It bounds the requests that one retained mutex causes. */
-  private int probeWindow = FIRST_PROBE_WINDOW;
 
   /** The outcome of a call that was cancelled, or whose client was closed. */
   private volatile @Nullable Outcome aborted;
@@ -142,13 +104,16 @@ public final class MultiAcquisition implements PendingOperation<Outcome> {
       @Nullable Thread ownerThread) {
     this.locks = locks;
     this.names = names;
-    this.window = names.size();
+
     this.options = options;
     this.mayWait = !waitTime.isZero();
     this.deadline = locks.engine.now() + waitTime.toNanos();
     this.ownerThread = ownerThread;
     this.place = locks.waitLimit.newPlace(waitTime, ownerThread, /* isMultiLock= */ true);
     this.acquired = new LeaseHandle[names.size()];
+    this.planner =
+        new RequestPlanner(
+            names, mayWait, locks::isWantedHere, locks::isUsedHere, locks.startsOfGroups::add);
     this.call =
         new GroupRequest.Call(
             locks,
@@ -196,70 +161,16 @@ public final class MultiAcquisition implements PendingOperation<Outcome> {
   // ---- requests
 
   private void requestNext() {
-    List<Integer> group = busy == NONE ? nextGroup() : List.of(busy);
-    boolean usesProbes = needsProbes;
-    busy = NONE;
-    needsProbes = false;
-    if (group.size() < GroupRequest.minSize(locks.engine)
-        || isOneByOne(usesProbes)
-        || followsAnotherCall(group.get(0))) {
-      acquireAlone(group.get(0));
+    int batchSize = locks.engine.backend.acquisitionBatchSize();
+    RequestPlanner.Step step = planner.next(missing, i -> acquired[i] != null, batchSize);
+    if (step.way() == Way.ALONE) {
+      acquireAlone(mayWait ? missing : step.positions().getFirst());
     } else {
-      acquireTogether(group, usesProbes);
+      acquireTogether(step.positions(), step.way());
     }
     if (aborted != null) {
       abortRequest();
     }
-  }
-
-  /** Returns the positions of the mutexes to request next, and notes whether they need probes. */
-  private List<Integer> nextGroup() {
-    if (isOneByOne(needsProbes)) {
-      return List.of(missing);
-    }
-    int most = Math.min(window, GroupRequest.maxSize(locks.engine));
-    List<Integer> group = new ArrayList<>();
-    for (int i = missing; i < names.size() && group.size() < most; i++) {
-      if (acquired[i] != null) {
-        continue;
-      }
-      if (locks.isWantedHere(names.get(i))) {
-        return mayWait && !group.isEmpty() ? group : List.of(i);
-      }
-      boolean isRetained = hasScript() && locks.isUsedHere(names.get(i));
-      if ((needsProbes || isRetained) && group.size() >= probeWindow) {
-        break;
-      }
-      needsProbes |= isRetained;
-      group.add(i);
-    }
-    return Collections.unmodifiableList(group);
-  }
-
-  private boolean hasScript() {
-    return locks.engine.backend.acquisitionBatchSize() > 0;
-  }
-
-  /**
-   * With probes, two calls without a wait time could each get a part of the same mutexes, and both
-   * fail. One by one, their first common mutex decides.
-   */
-  private boolean isOneByOne(boolean usesProbes) {
-    if (mayWait) {
-      return false;
-    }
-    return hasScript()
-        ? usesProbes && missing == 0
-        : missing == 0 || names.size() <= MAX_ONE_BY_ONE;
-  }
-
-  /**
-   * Returns whether another call of this client is requesting a group that starts at this mutex,
-   * and otherwise claims that start. So a burst of equal calls waits in its order, and shares a
-   * request.
-   */
-  private boolean followsAnotherCall(int position) {
-    return mayWait && !locks.startsOfGroups.add(names.get(position));
   }
 
   private void acquireAlone(int position) {
@@ -273,15 +184,12 @@ public final class MultiAcquisition implements PendingOperation<Outcome> {
     part.outcome().thenAccept(how -> onPartEnded(position, how)).exceptionally(this::fail);
   }
 
-  private void acquireTogether(List<Integer> positions, boolean usesProbes) {
+  private void acquireTogether(List<Integer> positions, Way way) {
     List<String> some = positions.stream().map(names::get).toList();
     GroupRequest group =
-        usesProbes || !hasScript()
-            ? GroupRequest.ofProbes(call, some, freeInARow < FREE_BEFORE_NO_LOOK)
-            : GroupRequest.of(call, some);
-    if (usesProbes) {
-      probeWindow = grown(probeWindow);
-    }
+        way == Way.SCRIPT
+            ? new BatchRequest(call, some)
+            : new ProbeRequest(call, some, way == Way.LOOK_AND_PROBES);
     long sentAt = locks.engine.now();
     group
         .result()
@@ -296,10 +204,6 @@ public final class MultiAcquisition implements PendingOperation<Outcome> {
     if (mayWait) {
       locks.startsOfGroups.remove(firstName);
     }
-  }
-
-  private int grown(int size) {
-    return Math.min(names.size(), size * WINDOW_AFTER_CONFLICT);
   }
 
   private Duration remaining() {
@@ -321,15 +225,7 @@ public final class MultiAcquisition implements PendingOperation<Outcome> {
     for (int i = 0; i < result.leases().size(); i++) {
       acquired[positions.get(i)] = result.leases().get(i);
     }
-    freeInARow = result.next() < positions.size() ? 0 : freeInARow + positions.size();
-    if (result.isRetained()) {
-      needsProbes = true;
-    } else if (result.next() < positions.size()) {
-      busy = positions.get(result.next());
-      window = WINDOW_AFTER_CONFLICT;
-    } else {
-      window = grown(window);
-    }
+    planner.onGroupEnded(positions, result.next(), result.isRetained());
     GroupRequest.Failure failure = result.failure();
     if (failure == null) {
       proceed();
@@ -452,7 +348,7 @@ public final class MultiAcquisition implements PendingOperation<Outcome> {
       }
     } else if (hasTime()) {
       releaseAll();
-      window = names.size();
+      planner.onRestart();
       acquireNext();
     } else {
       giveUp(Outcome.TimedOut.withUnknownHolder());

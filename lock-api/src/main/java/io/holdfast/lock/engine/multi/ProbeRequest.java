@@ -31,9 +31,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class ProbeRequest extends GroupRequest {
 
-  /** Bounds what a conflict or an outage wastes. A client has no more requests in flight. */
-  static final int MAX_MUTEXES = 1_024;
-
   private enum Phase {
     LOOKING,
     /** One thread starts the probes, and then continues with what has happened in the meantime. */
