@@ -12,8 +12,8 @@ import java.util.concurrent.CompletionStage;
  * LockBackend#acquisitionBatchSize()} and {@link LockBackend#renewalBatchSize()} permit. It changes
  * them in one step, and queues nothing. The engine combines such requests for a larger multi-lock.
  *
- * <p>In a request to reserve or resume, the wait time of the keys is the time for which the engine
- * may repeat that request. A backend should let only one of these requests take effect.
+ * <p>A request to reserve or resume has a retry time, for which the engine may repeat it. A backend
+ * should let only one of these requests take effect.
  */
 public interface ReservationBackend {
 
@@ -58,7 +58,11 @@ public interface ReservationBackend {
    *     that call then no longer releases it
    */
   CompletionStage<ReserveReply> reserve(
-      List<LeaseKey> keys, ReservationId id, Duration time, boolean extendsOthers);
+      List<LeaseKey> keys,
+      ReservationId id,
+      Duration time,
+      boolean extendsOthers,
+      Duration retryTime);
 
   /**
    * Replaces the reservations of all mutexes by grants, if each is reserved for this ID or was
@@ -68,7 +72,7 @@ public interface ReservationBackend {
    * @param keys differ only in their names
    * @return an element for each mutex, or none if nothing was changed
    */
-  CompletionStage<List<Resumed>> resume(List<LeaseKey> keys, ReservationId id);
+  CompletionStage<List<Resumed>> resume(List<LeaseKey> keys, ReservationId id, Duration retryTime);
 
   /**
    * Undoes {@link #resume} for each mutex that this token still holds. The mutex is reserved for

@@ -53,7 +53,11 @@ record MemoryReservations(MemoryBackend backend, MemoryBackend.Store store)
 
   @Override
   public CompletionStage<ReserveReply> reserve(
-      List<LeaseKey> keys, ReservationId id, Duration time, boolean extendsOthers) {
+      List<LeaseKey> keys,
+      ReservationId id,
+      Duration time,
+      boolean extendsOthers,
+      Duration retryTime) {
     return backend.runAndNotify(callbacks -> reserveNow(keys.get(0), id, time, extendsOthers));
   }
 
@@ -83,7 +87,8 @@ record MemoryReservations(MemoryBackend backend, MemoryBackend.Store store)
   }
 
   @Override
-  public CompletionStage<List<Resumed>> resume(List<LeaseKey> keys, ReservationId id) {
+  public CompletionStage<List<Resumed>> resume(
+      List<LeaseKey> keys, ReservationId id, Duration retryTime) {
     return backend.runAndNotify(callbacks -> resumeNow(keys.get(0), id));
   }
 

@@ -14,6 +14,7 @@ import io.holdfast.lock.engine.runtime.RetryingRequest;
 import io.holdfast.lock.engine.runtime.Stages;
 import io.holdfast.lock.spi.LeaseKey;
 import io.holdfast.lock.spi.LockEvents;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -90,7 +91,7 @@ public abstract sealed class ReservationCall implements PendingOperation<Outcome
     this.limiter = engine.groupLimiter(names.size());
     this.retryUntil = engine.now() + options.retryTime().toNanos();
     LeaseKey first =
-        new LeaseKey(names.get(0), engine.newToken(), options.leaseTime(), options.retryTime());
+        new LeaseKey(names.get(0), engine.newToken(), options.leaseTime(), Duration.ZERO);
     List<LeaseKey> keys = names.stream().map(first::withName).toList();
     this.batches = requests.batchesOf(keys).stream().map(Batch::new).toList();
     this.listeners = keys.stream().map(key -> Acquisition.listener(engine, options, key)).toList();

@@ -136,7 +136,11 @@ public final class ReserveCall extends ReservationCall {
    */
   private CompletionStage<Void> reserve(
       Batch batch, boolean extendsOthers, int decided, Wait earlier) {
-    return send(batch, () -> requests.backend.reserve(batch.keys, requests.id, time, extendsOthers))
+    return send(
+            batch,
+            () ->
+                requests.backend.reserve(
+                    batch.keys, requests.id, time, extendsOthers, options.retryTime()))
         .thenCompose(reply -> {
           if (reply instanceof ReserveReply.Reserved) {
             batch.isChanged = true;

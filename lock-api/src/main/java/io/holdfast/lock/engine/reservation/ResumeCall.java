@@ -45,7 +45,7 @@ public final class ResumeCall extends ReservationCall {
   }
 
   private CompletionStage<Void> resume(Batch batch) {
-    return send(batch, () -> requests.backend.resume(batch.keys, requests.id))
+    return send(batch, () -> requests.backend.resume(batch.keys, requests.id, options.retryTime()))
         .thenAccept(reply -> {
           if (reply != null && reply.isEmpty()) {
             stop(Outcome.TimedOut.withUnknownHolder());

@@ -52,9 +52,13 @@ record RedisReservations(
 
   @Override
   public CompletionStage<ReserveReply> reserve(
-      List<LeaseKey> mutexes, ReservationId id, Duration duration, boolean extendsOthers) {
+      List<LeaseKey> mutexes,
+      ReservationId id,
+      Duration duration,
+      boolean extendsOthers,
+      Duration retryTime) {
     LeaseKey first = mutexes.get(0);
-    Duration receipt = receiptTime(first.waitTime(), grants.areAwaited());
+    Duration receipt = receiptTime(retryTime, grants.areAwaited());
     String[] values = {
       count(mutexes),
       first.token(),
@@ -75,9 +79,10 @@ record RedisReservations(
   }
 
   @Override
-  public CompletionStage<List<Resumed>> resume(List<LeaseKey> mutexes, ReservationId id) {
+  public CompletionStage<List<Resumed>> resume(
+      List<LeaseKey> mutexes, ReservationId id, Duration retryTime) {
     LeaseKey first = mutexes.get(0);
-    Duration receipt = receiptTime(first.waitTime(), /* isReplicated= */ false);
+    Duration receipt = receiptTime(retryTime, /* isReplicated= */ false);
     String[] values = {
       count(mutexes),
       first.token(),
