@@ -36,6 +36,15 @@ public sealed interface Outcome {
     }
   }
 
+  /** A call to reserve has found another holder, or a call to resume has found no reservation. */
+  record Refused() implements Outcome {
+    @Override
+    public void reportTo(LockEvents.Acquiring events) {
+      events.contended();
+      events.ended(AcquireEnd.TAKEN, null);
+    }
+  }
+
   /**
    * Another holder kept the lock until the wait time ended.
    *

@@ -225,9 +225,7 @@ public abstract sealed class ReservationCall implements PendingOperation<Outcome
   private void complete(Outcome how) {
     try {
       locks.callsOutsideQueues.remove(onClose);
-      if (how instanceof Outcome.TimedOut) {
-        listeners.get(0).contended();
-      }
+
       how.reportTo(listeners.get(0));
       Outcome ofOthers = isSuccess(how) ? how : new Outcome.Cancelled();
       listeners.stream().skip(1).forEach(ofOthers::reportTo);

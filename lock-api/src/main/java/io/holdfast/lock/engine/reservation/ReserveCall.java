@@ -157,9 +157,9 @@ public final class ReserveCall extends ReservationCall {
               return pause(wait.pauses())
                   .thenCompose(done -> reserve(batch, extendsOthers, 0, wait.afterPause()));
             }
-            stop(Outcome.TimedOut.withUnknownHolder());
+            stop(new Outcome.Refused());
           } else if (reply != null) {
-            stop(Outcome.TimedOut.withUnknownHolder());
+            stop(new Outcome.Refused());
           }
           return DONE;
         });
@@ -194,8 +194,10 @@ public final class ReserveCall extends ReservationCall {
           if (how instanceof Outcome.Granted granted) {
             return ((LeaseHandle) granted.lease()).beginRelease().thenAccept(this::onReleased);
           }
-          if (!(how instanceof Outcome.TimedOut) || isHeldByLocalRival(key)) {
+          if (!(how instanceof Outcome.TimedOut)) {
             stop(how);
+          } else if (isHeldByLocalRival(key)) {
+            stop(new Outcome.Refused());
           }
           return DONE;
         });

@@ -48,7 +48,7 @@ public final class ResumeCall extends ReservationCall {
     return send(batch, () -> requests.backend.resume(batch.keys, requests.id, options.retryTime()))
         .thenAccept(reply -> {
           if (reply != null && reply.isEmpty()) {
-            stop(Outcome.TimedOut.withUnknownHolder());
+            stop(new Outcome.Refused());
           } else if (reply != null) {
             batch.isChanged = true;
             replies.put(batch, reply);
