@@ -102,20 +102,21 @@ public final class LeaseDowngrade {
   }
 
   private Outcome onReply(@Nullable AcquireReply reply, @Nullable Throwable failure) {
-    if (reply instanceof AcquireReply.Granted grant) {
-      LeaseHandle lease = locks.lease(readKey, options, ownerThread, grant);
-      if (writeLease.endDowngraded()) {
-        return new Outcome.Granted(lease);
+    switch (reply) {
+      case null -> {
+        return releaseBoth(failure);
       }
-      // The write lease ended in the meantime, and its holder has been notified.
-      lease.releaseQuietly();
-      return new Outcome.Cancelled();
+      case AcquireReply.Taken _ -> writeLease.managedLease().grant().onLost(LossReason.GONE);
+      case AcquireReply.Granted grant -> {
+        LeaseHandle lease = locks.lease(readKey, options, ownerThread, grant);
+        if (writeLease.endDowngraded()) {
+          return new Outcome.Granted(lease);
+        }
+        // The write lease ended in the meantime, and its holder has been notified.
+        lease.releaseQuietly();
+      }
     }
-    if (reply != null) {
-      writeLease.managedLease().grant().onLost(LossReason.GONE);
-      return new Outcome.Cancelled();
-    }
-    return releaseBoth(failure);
+    return new Outcome.Cancelled();
   }
 
   private Outcome releaseBoth(@Nullable Throwable failure) {

@@ -202,7 +202,15 @@ public abstract sealed class ReservationCall implements PendingOperation<Outcome
   }
 
   private static boolean isSuccess(Outcome how) {
-    return how instanceof Outcome.Granted || how instanceof Outcome.Reserved;
+    return switch (how) {
+      case Outcome.Granted _, Outcome.Reserved _ -> true;
+      case Outcome.Refused _,
+          Outcome.TimedOut _,
+          Outcome.Unavailable _,
+          Outcome.Cancelled _,
+          Outcome.Closed _ ->
+          false;
+    };
   }
 
   /** Ends the call now, unless it has ended. */

@@ -142,24 +142,26 @@ public final class ReserveCall extends ReservationCall {
                 requests.backend.reserve(
                     batch.keys, requests.id, time, extendsOthers, options.retryTime()))
         .thenCompose(reply -> {
-          if (reply instanceof ReserveReply.Reserved) {
+          // Not in the switch, whose first use fails while the memory is full.
+          if (reply instanceof ReserveReply.Reserved || reply instanceof ReserveReply.NotExtended) {
             batch.isChanged = true;
-            firstReserved.compareAndSet(null, batch);
-          } else if (reply instanceof ReserveReply.NotExtended) {
-            batch.isChanged = true;
-            notExtended.add(batch);
-          } else if (reply instanceof ReserveReply.Undecided(int position) && !isStopped()) {
-            Wait wait = earlier.reach(position, engine.now());
-            if (position >= decided) {
-              return acquireAndRelease(batch.keys.get(position).lockName())
-                  .thenCompose(done -> reserve(batch, extendsOthers, position + 1, wait));
-            } else if (mayPause(wait)) {
-              return pause(wait.pauses())
-                  .thenCompose(done -> reserve(batch, extendsOthers, 0, wait.afterPause()));
+          }
+          switch (reply) {
+            case null -> {} // The call has stopped.
+            case ReserveReply.Reserved _ -> firstReserved.compareAndSet(null, batch);
+            case ReserveReply.NotExtended _ -> notExtended.add(batch);
+            case ReserveReply.Taken _ -> stop(new Outcome.Refused());
+            case ReserveReply.Undecided(int position) -> {
+              Wait wait = earlier.reach(position, engine.now());
+              if (position >= decided && !isStopped()) {
+                return acquireAndRelease(batch.keys.get(position).lockName())
+                    .thenCompose(done -> reserve(batch, extendsOthers, position + 1, wait));
+              } else if (mayPause(wait) && !isStopped()) {
+                return pause(wait.pauses())
+                    .thenCompose(done -> reserve(batch, extendsOthers, 0, wait.afterPause()));
+              }
+              stop(new Outcome.Refused());
             }
-            stop(new Outcome.Refused());
-          } else if (reply != null) {
-            stop(new Outcome.Refused());
           }
           return DONE;
         });
