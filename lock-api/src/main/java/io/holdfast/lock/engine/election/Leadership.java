@@ -83,7 +83,7 @@ final class Leadership implements Candidacy {
     }
     candidate.leaders.all.add(candidate);
     candidate.thread.setDaemon(true);
-    // Since JDK 19, a thread that inherits no thread-locals gets the system class loader.
+    // A thread that inherits no thread-locals gets the system class loader.
     candidate.thread.setContextClassLoader(classes);
     candidate.thread.start();
     return candidate;
