@@ -12,23 +12,17 @@ public final class PropertyPrefix {
 
   public static final String DEFAULT = "holdfast.lock";
 
-  private static final ThreadLocal<String> OF_NEW_BUILDERS = new ThreadLocal<>();
+  private static final ScopedValue<String> OF_NEW_BUILDERS = ScopedValue.newInstance();
 
   private PropertyPrefix() {}
 
   /** Returns the prefix for a builder that the current thread creates. */
   public static String ofNewBuilder() {
-    String prefix = OF_NEW_BUILDERS.get();
-    return prefix == null ? DEFAULT : prefix;
+    return OF_NEW_BUILDERS.orElse(DEFAULT);
   }
 
-  /** Calls a function, and gives the prefix to the builders that it creates. Calls do not nest. */
+  /** Calls a function, and gives the prefix to the builders that it creates. */
   public static <T> T callWith(String prefix, Supplier<T> function) {
-    OF_NEW_BUILDERS.set(prefix);
-    try {
-      return function.get();
-    } finally {
-      OF_NEW_BUILDERS.remove();
-    }
+    return ScopedValue.where(OF_NEW_BUILDERS, prefix).call(function::get);
   }
 }
