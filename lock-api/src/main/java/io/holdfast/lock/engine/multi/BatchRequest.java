@@ -110,7 +110,8 @@ final class BatchRequest extends GroupRequest {
     List<LeaseHandle> leases = new ArrayList<>();
     Outcome refusal = null;
     try {
-      refusal = refusal(); // A shutdown that has begun in the meantime does not know this request.
+      // A shutdown that has begun in the meantime does not know this request.
+      refusal = call.locks().refusalFor(call.callerId());
       for (int i = 0; refusal == null && i < reply.grants().size(); i++) {
         AcquireReply.Granted grant = reply.grants().get(i);
         leases.add(call.locks().lease(keys.get(i), call.options(), null, grant, mayHoldOthers));

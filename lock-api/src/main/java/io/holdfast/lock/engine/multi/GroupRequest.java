@@ -89,7 +89,7 @@ abstract sealed class GroupRequest permits BatchRequest, ProbeRequest {
 
   /** Returns whether the caller may not get a lock now, which ends the request. */
   final boolean abortIfRefused() {
-    Outcome refusal = refusal();
+    Outcome refusal = call.locks().refusalFor(call.callerId());
     if (refusal != null) {
       abort(refusal);
     }
@@ -116,16 +116,6 @@ abstract sealed class GroupRequest permits BatchRequest, ProbeRequest {
 
   /** Ends the request soon, unless it has a result. Whatever else it gets is released. */
   abstract void abort(Outcome how);
-
-  /** Returns why the caller may not get a lock now, or null if it may. */
-  final @Nullable Outcome refusal() {
-    if (engine.closed) {
-      return new Outcome.Closed();
-    }
-    return call.locks().mayAcquire.test(call.callerId())
-        ? null
-        : Outcome.Unavailable.shuttingDown();
-  }
 
   final LeaseKey newKey(String name) {
     return Acquisition.newKey(engine, name, LockKind.MUTEX, call.options(), Duration.ZERO);

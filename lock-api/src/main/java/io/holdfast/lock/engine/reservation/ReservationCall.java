@@ -127,11 +127,7 @@ public abstract sealed class ReservationCall implements PendingOperation<Outcome
   }
 
   private void stopIfShuttingDown() {
-    if (engine.closed) {
-      stop(new Outcome.Closed());
-    } else if (!locks.mayAcquire.test(OwnerThread.idOf(caller))) {
-      stop(Outcome.Unavailable.shuttingDown());
-    }
+    stopped.compareAndSet(null, locks.refusalFor(OwnerThread.idOf(caller)));
   }
 
   // ---- requests
