@@ -84,6 +84,19 @@ class ReservationTest {
   }
 
   @Test
+  void resumedLease_thatIsLost_interruptsItsThread() {
+    LockOptions interrupting =
+        LockOptions.builder().fixedLease(Duration.ofSeconds(1)).interruptOnLoss(true).build();
+    reserve();
+    Lease lease = fixture.client.lock(NAME, interrupting).tryResume(ANN).orElseThrow();
+
+    fixture.runtime.advance(Duration.ofSeconds(2));
+
+    assertThat(Thread.interrupted()).isTrue();
+    assertThat(lease.isHeld()).isFalse();
+  }
+
+  @Test
   void resumedLease_isRenewedBeyondTheTimeOfTheReservation() {
     reserve();
     Lease lease = lock.tryResume(ANN).orElseThrow();

@@ -277,6 +277,27 @@ class ReservationScriptTest extends VirtualServerFixture {
   }
 
   @Test
+  void receipt_outlastsTheDeadlineOfTheLastRetry() {
+    reserve(lockWithARetryTime());
+
+    network.advance(Duration.ofSeconds(5).plus(RedisLocks.DEFAULT_REQUEST_TIMEOUT.multipliedBy(2)));
+
+    assertThat(command("KEYS", "*:receipt:*")).startsWith("*1");
+  }
+
+  @Test
+  void resumedLease_countsFromItsRequest() {
+    learnTheClock();
+    Duration ofAcquisition = await(client.lock("other").acquireAsync().thenApply(Lease::validity));
+    reserve(elsewhere);
+
+    Duration ofResume =
+        await(lock.tryResumeAsync(ANN).thenApply(lease -> lease.orElseThrow().validity()));
+
+    assertThat(ofResume).isLessThanOrEqualTo(ofAcquisition);
+  }
+
+  @Test
   void receipts_expire() {
     reserve(lockWithARetryTime());
     await(resume(lockWithARetryTime()).releaseAsync());
