@@ -9,6 +9,7 @@ import io.holdfast.lock.engine.lease.NamedLock;
 import io.holdfast.lock.spi.GrantListener;
 import io.holdfast.lock.spi.LockBackend;
 import io.holdfast.lock.spi.LockKind;
+import io.holdfast.lock.spi.ReservationBackend;
 import io.holdfast.lock.spi.SynchronizerBackend;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
@@ -58,10 +59,16 @@ class GrantCasesTest {
 
   /** Returns the methods whose signature has a reply to an acquisition, or a listener for it. */
   private static Stream<String> sourcesOfBackends() {
-    return Stream.of(LockBackend.class, SynchronizerBackend.class, GrantListener.class)
+    return Stream.of(
+            LockBackend.class,
+            SynchronizerBackend.class,
+            ReservationBackend.class,
+            GrantListener.class)
         .flatMap(type -> Stream.of(type.getMethods()))
         .filter(method ->
-            method.toGenericString().matches(".*(AcquireReply|BatchReply|GrantListener[,)]).*"))
+            method
+                .toGenericString()
+                .matches(".*(AcquireReply|BatchReply|Resumed|GrantListener[,)]).*"))
         .map(method -> method.getDeclaringClass().getSimpleName() + "." + method.getName());
   }
 

@@ -12,6 +12,7 @@ import io.holdfast.lock.spi.LeaseKey;
 import io.holdfast.lock.spi.LockKind;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /** The kinds of locks that have a lease. {@link GrantCasesTest} keeps the list complete. */
@@ -36,6 +37,18 @@ enum GrantKind {
           lease,
           () -> {
             if (!lease.cancel(false)) {
+              lease.join().releaseAsync();
+            }
+          });
+    }
+
+    static Request ofResume(DistributedLock lock, String owner) {
+      CompletableFuture<Optional<Lease>> call = lock.tryResumeAsync(owner).toCompletableFuture();
+      CompletableFuture<Lease> lease = call.thenApply(Optional::orElseThrow);
+      return new Request(
+          lease,
+          () -> {
+            if (!call.cancel(false)) {
               lease.join().releaseAsync();
             }
           });
@@ -86,13 +99,17 @@ enum GrantKind {
   }
 
   Request request(LockClient client) {
+    return this == LEADERSHIP ? Request.of(client.election(NAME)) : Request.of(lock(client));
+  }
+
+  DistributedLock lock(LockClient client) {
     return switch (this) {
-      case MUTEX -> Request.of(client.lock(NAME));
-      case MULTI_LOCK -> Request.of(client.multiLock(List.of(NAME, "second")));
-      case READ -> Request.of(client.readWriteLock(NAME).readLock());
-      case WRITE -> Request.of(client.readWriteLock(NAME).writeLock());
-      case PERMIT -> Request.of(client.semaphore(NAME, 1).permit());
-      case LEADERSHIP -> Request.of(client.election(NAME));
+      case MUTEX -> client.lock(NAME);
+      case MULTI_LOCK -> client.multiLock(List.of(NAME, "second"));
+      case READ -> client.readWriteLock(NAME).readLock();
+      case WRITE -> client.readWriteLock(NAME).writeLock();
+      case PERMIT -> client.semaphore(NAME, 1).permit();
+      case LEADERSHIP -> throw new IllegalStateException("An election has no lock object");
     };
   }
 }

@@ -28,7 +28,10 @@ enum GrantWay {
   LOCAL_HANDOVER("NamedLock.onReleased"),
 
   /** In exchange for a write lease. */
-  DOWNGRADE("SynchronizerBackend.exchange", "NamedLock.lease");
+  DOWNGRADE("SynchronizerBackend.exchange", "NamedLock.lease"),
+
+  /** In exchange for a reservation. */
+  RESUME("ReservationBackend.resume");
 
   @SuppressWarnings("ImmutableEnumChecker") // The list is unmodifiable.
   private final List<String> sources;
@@ -45,7 +48,7 @@ enum GrantWay {
   boolean existsFor(GrantKind kind) {
     return switch (this) {
       case REPLY, MESSAGE, POLL, REPEATED_REQUEST -> true;
-      case WITH_RELEASE, RETAINED, LOCAL_HANDOVER -> kind.stored().equals(LockKind.MUTEX);
+      case WITH_RELEASE, RETAINED, LOCAL_HANDOVER, RESUME -> kind.stored().equals(LockKind.MUTEX);
       case DOWNGRADE -> kind == GrantKind.READ;
     };
   }

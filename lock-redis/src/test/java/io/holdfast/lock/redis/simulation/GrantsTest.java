@@ -62,6 +62,7 @@ class GrantsTest extends VirtualServerFixture {
             kind.stored().equals(LockKind.MUTEX) ? Scripts.ACQUIRE : Scripts.SHARED_ACQUIRE;
         case WITH_RELEASE -> Scripts.RELEASE_AND_ACQUIRE;
         case DOWNGRADE -> Scripts.EXCHANGE;
+        case RESUME -> Scripts.RESUME;
         case MESSAGE, RETAINED, LOCAL_HANDOVER -> null;
       };
     }
@@ -208,6 +209,7 @@ class GrantsTest extends VirtualServerFixture {
           case MESSAGE, POLL, WITH_RELEASE, LOCAL_HANDOVER -> after(send, holder.end());
           case REPEATED_REQUEST -> after(send, () -> command("DEL", grant.kind().key()));
           case DOWNGRADE -> () -> request = downgrade(client);
+          case RESUME -> reserveAfter(holder, grant.kind(), client);
         };
     scripts.clear();
     return cause;
@@ -218,6 +220,22 @@ class GrantsTest extends VirtualServerFixture {
     first.run();
     network.advance(Duration.ofMillis(2));
     return second;
+  }
+
+  /**
+   * Reserves the lock, and returns the step that resumes it. The time is short, because a resume
+   * that is no longer wanted puts the reservation back.
+   */
+  private Runnable reserveAfter(Request holder, GrantKind kind, LockClient client) {
+    holder.end().run();
+    network.advance(Duration.ofMillis(2));
+    CompletableFuture<Boolean> isReserved =
+        kind.lock(connectOther())
+            .tryReserveAsync("ann", Duration.ofSeconds(2))
+            .toCompletableFuture();
+    advanceUntil(isReserved::isDone);
+    assertThat(isReserved).isCompletedWithValue(true);
+    return () -> request = Request.ofResume(kind.lock(client), "ann");
   }
 
   /** A downgrade cannot be cancelled. It is no longer wanted when the write lease has ended. */
