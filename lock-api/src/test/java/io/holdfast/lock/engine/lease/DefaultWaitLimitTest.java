@@ -244,10 +244,38 @@ class DefaultWaitLimitTest {
   }
 
   @Test
-  void stalledQueue_growsToEightTimesTheFreePlaces() {
+  void queueThatWasNeverEmpty_getsItsTenSecondsWhenItBecomesFull() {
     leaseOf(request(HOT));
     request(HOT);
+    runtime.advance(Duration.ofSeconds(12));
+
+    List<Acquisition> burst = requests(100);
+
+    runtime.advance(TEN_SECONDS.minusMillis(1));
+    assertThat(burst).noneMatch(Acquisition::isDone);
+    runtime.advance(Duration.ofMillis(1));
+    assertThat(burst).filteredOn(each -> !each.isDone()).hasSize(LONGEST - 1);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"8, 1000, false", "8, 999, true", "9, 1000, true"})
+  void tenSecondsOfAFullQueue_startAgainAfterASecondAtHalfOfItsLength(
+      int length, long millis, boolean isRefused) {
+    leaseOf(request(HOT));
+    List<Acquisition> queue = requests(LONGEST);
     runtime.advance(TEN_SECONDS);
+    queue.subList(length, LONGEST).forEach(Acquisition::cancel);
+    runtime.advance(Duration.ofMillis(millis));
+
+    assertThat(requests(LONGEST).getLast().isRefusedByLimit()).isEqualTo(isRefused);
+  }
+
+  @Test
+  void waitersThatTimeOutTogether_andAreReplaced_getNoFurtherTenSeconds() {
+    leaseOf(request(HOT));
+    request(HOT);
+    IntStream.range(0, 100).forEach(i -> call(HOT, Thread.currentThread(), TEN_SECONDS));
+    runtime.advance(TEN_SECONDS.plus(CHECK));
 
     assertThat(requests(100)).filteredOn(each -> !each.isDone()).hasSize(LONGEST - 1);
   }
