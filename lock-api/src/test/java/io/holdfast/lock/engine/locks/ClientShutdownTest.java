@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.holdfast.lock.DistributedLock;
 import io.holdfast.lock.LeaderElection.Candidacy;
 import io.holdfast.lock.Lease;
 import io.holdfast.lock.LeaseState;
@@ -70,6 +71,23 @@ class ClientShutdownTest extends StopFixture {
     }
     held.close();
     assertThat(shutdown).succeedsWithin(PATIENCE);
+  }
+
+  @Test
+  void shutdown_thatHasClosedTheClient_refusesEachKindOfCallAlike() {
+    DistributedLock single = client.lock(name);
+    DistributedLock multi = client.multiLock(List.of("a", "b"));
+
+    client.shutdown(HOUR);
+
+    for (DistributedLock lock : List.of(single, multi)) {
+      assertThatThrownBy(lock::acquire).isInstanceOf(LockUnavailableException.class);
+      assertThatThrownBy(lock::tryAcquire).isInstanceOf(LockUnavailableException.class);
+      assertThatThrownBy(() -> lock.tryReserve("booking", HOUR))
+          .isInstanceOf(LockUnavailableException.class);
+      assertThatThrownBy(() -> lock.tryResume("booking"))
+          .isInstanceOf(LockUnavailableException.class);
+    }
   }
 
   @Test
