@@ -12,7 +12,9 @@ public final class MissingLock {
             + " token, declare a parameter of the type FencingToken? in the locked function, and"
             + " pass null. To check the lease, lock with withLock { lease -> lease.ensureHeld() }"
             + " instead of the annotation."
-        : "Was the method called from within its own object? Call it through the bean.";
+        : "Was the method called from within its own object? Call it through the bean. Or does this"
+            + " code run on another thread than the locked method, such as a fork or the task of an"
+            + " executor? Ask for the lock on the method's own thread.";
   }
 
   private static boolean isInCoroutine() {

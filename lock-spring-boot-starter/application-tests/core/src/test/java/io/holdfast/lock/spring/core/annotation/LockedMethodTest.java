@@ -371,6 +371,11 @@ class LockedMethodTest extends LockFixture {
   }
 
   @Test
+  void lockAssert_onAThreadWithoutALock_namesAnotherThreadAsACause() {
+    assertThat(catchThrowable(LockAssert::assertHeld)).hasMessageContaining("on another thread");
+  }
+
+  @Test
   void lockAssert_afterSelfInvocation_throws() {
     inShop(shop ->
         assertThat(catchThrowable(shop::callsItself))
