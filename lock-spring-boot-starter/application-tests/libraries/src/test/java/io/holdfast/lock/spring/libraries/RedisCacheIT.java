@@ -163,7 +163,9 @@ class RedisCacheIT extends LockFixture {
           }
         });
 
-    assertThat(log.getAll()).containsOnlyOnce(WARNING);
+    assertThat(log.getAll())
+        .containsOnlyOnce(WARNING)
+        .contains("Use Spring Boot's cache manager", "only caches of methods that block");
   }
 
   @Test
