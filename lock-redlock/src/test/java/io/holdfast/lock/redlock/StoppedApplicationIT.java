@@ -30,7 +30,7 @@ class StoppedApplicationIT {
                   Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                   // Collects what Java would keep while there is enough memory.
                   "-XX:SoftRefLRUPolicyMSPerMB=0",
-                  "-Dio.netty.jfr.enabled=false", // See docs/contributing/packaging.md.
+                  "-Dio.netty.jfr.enabled=false", // See docs/reference/packaging.md.
                   "-XX:TieredStopAtLevel=1",
                   "-XX:+UseSerialGC",
                   "-cp",
