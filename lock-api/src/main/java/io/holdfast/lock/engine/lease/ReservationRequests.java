@@ -95,10 +95,7 @@ public final class ReservationRequests {
 
     private final Predicate<Throwable> keepsWaiting;
     private final CompletableFuture<T> answer = new CompletableFuture<>();
-    private final Consumer<Outcome> onClose =
-        how ->
-            answer.completeExceptionally(
-                BackendException.transientFailure("the lock client was closed", null));
+    private final Consumer<Outcome> onClose = this::onClosed;
 
     private Repeated(
         Supplier<CompletionStage<T>> request, Predicate<Throwable> keepsWaiting, long expiresAt) {
@@ -139,8 +136,13 @@ public final class ReservationRequests {
         var _ = answer.whenComplete((reply, thrown) -> locks.callsOutsideQueues.remove(onClose));
       }
       if (engine.closed) {
-        onClose.accept(new Outcome.Closed());
+        onClosed(new Outcome.Closed());
       }
+    }
+
+    private void onClosed(Outcome how) {
+      answer.completeExceptionally(
+          BackendException.transientFailure("the lock client was closed", null));
     }
   }
 }

@@ -152,7 +152,14 @@ public abstract sealed class ReservationCall implements PendingOperation<Outcome
           }
         };
     attempts.send();
-    return attempts.result().handle((reply, thrown) -> thrown == null ? reply : stopAfter(thrown));
+    return attempts
+        .result()
+        .handle((reply, thrown) -> {
+          if (thrown != null) {
+            stopAfter(thrown);
+          }
+          return reply;
+        });
   }
 
   // ---- the end
@@ -162,7 +169,7 @@ public abstract sealed class ReservationCall implements PendingOperation<Outcome
     stopped.compareAndSet(null, how);
   }
 
-  private <T> @Nullable T stopAfter(Throwable thrown) {
+  private @Nullable Void stopAfter(Throwable thrown) {
     stop(new Outcome.Unavailable(Stages.unwrap(thrown)));
     return null;
   }
