@@ -36,9 +36,7 @@ public record SuspectKey(
 
   // Not every Iterable: a Path, a JSON node or a tuple is a good key as a whole.
   private static final List<Class<?>> CHUNKS =
-      OptionalClasses.findAll(
-          "org.springframework.batch.item.Chunk",
-          "org.springframework.batch.infrastructure.item.Chunk");
+      OptionalClasses.findAll("org.springframework.batch.infrastructure.item.Chunk");
   private static final List<Class<?>> PAGES =
       OptionalClasses.findAll("org.springframework.data.domain.Slice");
   private static final @Nullable Class<?> JVM_INLINE = OptionalClasses.find("kotlin.jvm.JvmInline");

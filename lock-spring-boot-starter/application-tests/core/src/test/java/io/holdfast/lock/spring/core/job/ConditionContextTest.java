@@ -118,8 +118,7 @@ class ConditionContextTest extends LockFixture {
 
     List<Seen> seen = untilTheRun(pausedJob().withBean(TaskDecorator.class, () -> copying));
 
-    // Older versions of Spring Boot give their scheduler no decorator, so no call has a tenant.
-    assertThat(seen).extracting(Seen::tenant).containsOnly(seen.get(0).tenant());
+    assertThat(seen).extracting(Seen::tenant).containsOnly("acme");
   }
 
   /** Such a decorator may be meant for {@code @Async}, and fail outside a web request. */
