@@ -140,7 +140,10 @@ final class TextView {
               "for " + Text.duration(waiter.waited())));
     }
     if (report.owner() != null && !report.remaining().isZero()) {
-      rows.add(List.of("  expires", "in " + Text.duration(report.remaining()), "unless renewed"));
+      boolean isReserved =
+          report.holders().stream().anyMatch(one -> one.state() == LockHolder.State.RESERVED);
+      String unless = isReserved ? "unless its owner extends it" : "unless renewed";
+      rows.add(List.of("  expires", "in " + Text.duration(report.remaining()), unless));
     } else if (report.holders().stream().anyMatch(one -> one.state() == LockHolder.State.FOREIGN)) {
       rows.add(List.of("  expires", "never"));
     }
@@ -155,7 +158,7 @@ final class TextView {
     return switch (holder.state()) {
       case RETAINED -> "retained until another client wants it";
       case KEPT -> "kept without a lease, as by minHold or lockAtLeastFor";
-      case RESERVED -> "reserved until its owner resumes it";
+      case RESERVED -> "reserved, without a process";
       case UNRESPONSIVE -> "does not answer";
       case DISCONNECTED -> "not connected: killed, or ended within its minimum hold time";
       case FOREIGN -> "set by another program";

@@ -120,10 +120,11 @@ class InspectionIT {
     String holder = client.admin().inspect("reserved:7a").owner();
 
     assertThat(run("ls", "reserved:").output())
-        .contains(holder, "reserved until its owner resumes it; expires in 1 h");
+        .contains(holder, "reserved, without a process; expires in 1 h");
     assertThat(run("ls", "--json", "reserved:").output())
         .containsIgnoringCase("\"state\":\"reserved\"");
-    assertThat(run("show", "reserved:7a").output()).contains("reserved until", "in 1 h");
+    assertThat(run("show", "reserved:7a").output())
+        .contains("reserved, without", "in 1 h", "unless its owner extends it");
     assertThat(run("release", "--owner", holder, "reserved:7a").status()).isZero();
     assertThat(client.lock("reserved:7a").tryResume("ann")).isEmpty();
   }
