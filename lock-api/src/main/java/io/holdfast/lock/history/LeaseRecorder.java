@@ -8,6 +8,7 @@ import io.holdfast.lock.LeaseLostException;
 import io.holdfast.lock.LeaseState;
 import io.holdfast.lock.ReentrantDistributedLock;
 import io.holdfast.lock.ReleaseResult;
+import io.holdfast.lock.ReservationStatus;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -109,6 +110,36 @@ public final class LeaseRecorder {
     @Override
     public CompletionStage<Boolean> tryReserveAsync(String owner, Duration time) {
       return lock.tryReserveAsync(owner, time);
+    }
+
+    @Override
+    public boolean tryExtendReservation(String owner, Duration time) {
+      return lock.tryExtendReservation(owner, time);
+    }
+
+    @Override
+    public CompletionStage<Boolean> tryExtendReservationAsync(String owner, Duration time) {
+      return lock.tryExtendReservationAsync(owner, time);
+    }
+
+    @Override
+    public void cancelReservation(String owner) {
+      lock.cancelReservation(owner);
+    }
+
+    @Override
+    public CompletionStage<Void> cancelReservationAsync(String owner) {
+      return lock.cancelReservationAsync(owner);
+    }
+
+    @Override
+    public ReservationStatus reservationStatus(String owner) {
+      return lock.reservationStatus(owner);
+    }
+
+    @Override
+    public CompletionStage<ReservationStatus> reservationStatusAsync(String owner) {
+      return lock.reservationStatusAsync(owner);
     }
 
     @Override

@@ -6,7 +6,9 @@ import java.util.concurrent.CompletionStage;
 
 /**
  * The operations of a {@link LockBackend} for reservations, with the same contract. A reservation
- * is a grant of a mutex whose holder is a {@link ReservationId} instead of a client.
+ * is a grant of a mutex whose holder is a {@link ReservationId} instead of a client. A mutex is
+ * <i>the owner's</i> if its token has the tag of that ID, or ends with the ID's name for the whole
+ * call or for that mutex.
  *
  * <p>Each method gets at least one mutex, and no more than {@link
  * LockBackend#acquisitionBatchSize()} and {@link LockBackend#renewalBatchSize()} permit. It changes
@@ -16,6 +18,37 @@ import java.util.concurrent.CompletionStage;
  * should let only one of these requests take effect.
  */
 public interface ReservationBackend {
+
+  /** What {@link #reserve} may change. */
+  enum Mode {
+    /** Reserves the free mutexes, and leaves those that another call has reserved for the owner. */
+    CREATE,
+
+    /** Reserves the free mutexes, and extends those of the owner. */
+    CREATE_OR_EXTEND,
+
+    /** Extends the mutexes of the owner. The reply is {@code Taken} if any mutex is not. */
+    EXTEND
+  }
+
+  /** The state of one mutex in the reply to {@link #read}. */
+  sealed interface State {
+
+    /** The mutex has no holder. */
+    record Free() implements State {}
+
+    /** The mutex has a holder that is not a reservation of the owner. */
+    record Taken() implements State {}
+
+    /**
+     * The mutex is the owner's.
+     *
+     * @param key {@link LockBackend#release} frees the mutex with this key, unless another call has
+     *     extended the reservation since
+     * @param remaining the time until the reservation expires
+     */
+    record Owned(LeaseKey key, Duration remaining) implements State {}
+  }
 
   /** The reply to {@link #reserve}. */
   sealed interface ReserveReply {
@@ -31,8 +64,8 @@ public interface ReservationBackend {
 
     /**
      * A mutex may only be retained, or have only dead waiters, which {@link LockBackend#acquire}
-     * finds out. Or its holder is {@linkplain ReservationId#marked marked} for this ID. Nothing was
-     * changed.
+     * finds out. Or its holder is {@linkplain ReservationId#marked marked} for this owner. Nothing
+     * was changed.
      *
      * @param position the position of the first such mutex in the request
      */
@@ -49,25 +82,28 @@ public interface ReservationBackend {
   record Resumed(LeaseKey key, AcquireReply.Granted grant) {}
 
   /**
-   * Reserves all mutexes, if each is free or reserved for this ID. Never shortens a reservation.
+   * Reserves all mutexes, if each is free or the owner's. Never shortens a reservation. An
+   * extension replaces the token by one that is derived from this request, and that differs from
+   * the token of {@link ReservationId#keyOf}. So no key that was known before releases the mutex.
    *
    * @param keys differ only in their names. A free mutex gets the key of {@link
    *     ReservationId#keyOf}
    * @param time whole milliseconds
-   * @param extendsOthers whether to extend what another call has reserved for this ID. The key of
-   *     that call then no longer releases it
    */
   CompletionStage<ReserveReply> reserve(
-      List<LeaseKey> keys,
-      ReservationId id,
-      Duration time,
-      boolean extendsOthers,
-      Duration retryTime);
+      List<LeaseKey> keys, ReservationId id, Duration time, Mode mode, Duration retryTime);
 
   /**
-   * Replaces the reservations of all mutexes by grants, if each is reserved for this ID or was
-   * resumed with this token. Refuses a reservation that was made from a grant of this token. A
-   * request has no effect if it arrives more than two request timeouts after it was sent.
+   * Returns the state of each mutex, and changes nothing.
+   *
+   * @param keys differ only in their names
+   */
+  CompletionStage<List<State>> read(List<LeaseKey> keys, ReservationId id);
+
+  /**
+   * Replaces the reservations of all mutexes by grants, if each is the owner's or was resumed with
+   * this token. Refuses a reservation that was made from a grant of this token. A request has no
+   * effect if it arrives more than two request timeouts after it was sent.
    *
    * @param keys differ only in their names
    * @return an element for each mutex, or none if nothing was changed

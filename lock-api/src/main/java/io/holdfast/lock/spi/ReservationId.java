@@ -3,29 +3,47 @@ package io.holdfast.lock.spi;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.util.Arrays;
+import java.util.Base64;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
 import java.util.regex.Pattern;
 
 /**
- * Identifies the reservations of one owner for one set of mutexes. A call with another owner or
- * other mutexes has another ID, so it cannot use or change such a reservation.
+ * Identifies the reservations of one owner, in a call for some mutexes. Immutable. Only digests
+ * leave this object, because the owner may be a secret.
  *
- * @param name takes the place of a client's owner name in the backend and in messages. It has a
- *     digest instead of the owner, which may be a secret
+ * <p>The token of a reservation is {@code <random><tag>@<name>}. The <i>tag</i> is a digest of the
+ * owner alone, so a call with any mutexes finds that owner's reservations. The <i>name</i> is a
+ * digest of the owner and of all mutexes of the call that wrote the token. Clients of commit
+ * 1bd4b96a1 write no tag, and compare only the name.
  */
-public record ReservationId(String name) {
+public final class ReservationId {
 
   private static final String PREFIX = "reservation:";
   private static final int DIGEST_BYTES = 16;
-  private static final int MARK_DIGITS = 12;
+  private static final int FINGERPRINT_DIGITS = 12;
   private static final Pattern NAME = Pattern.compile(PREFIX + "[0-9a-f]{32}");
 
+  // Together 22 characters, because lists take any other token for that of another program.
+  private static final int RANDOM_CHARACTERS = 10;
+  private static final int TAG_BYTES = 9;
+
+  private final String owner;
+  private final String name;
+  private final String tag;
+
+  private ReservationId(String owner, List<String> lockNames) {
+    this.owner = owner;
+    this.name = nameOf(lockNames);
+    this.tag = Base64.getUrlEncoder().encodeToString(Arrays.copyOf(digest(List.of()), TAG_BYTES));
+  }
+
   /**
-   * Returns the ID for an owner. All versions must agree on it.
+   * Returns the ID for an owner. All versions must agree on its digests.
    *
-   * @param lockNames the names of all mutexes, sorted
+   * @param lockNames the names of all mutexes of the call, sorted
    * @throws IllegalArgumentException if the owner is blank
    */
   public static ReservationId of(String owner, List<String> lockNames) {
@@ -33,10 +51,28 @@ public record ReservationId(String name) {
     if (owner.isBlank()) {
       throw new IllegalArgumentException("owner must not be blank");
     }
+    return new ReservationId(owner, lockNames);
+  }
+
+  /** Returns what takes the place of a client's owner name in the backend and in messages. */
+  public String name() {
+    return name;
+  }
+
+  /** Returns the {@link #name} of this owner's call for only one mutex. */
+  public String nameFor(String lockName) {
+    return nameOf(List.of(lockName));
+  }
+
+  private String nameOf(List<String> lockNames) {
+    return PREFIX + HexFormat.of().formatHex(digest(lockNames), 0, DIGEST_BYTES);
+  }
+
+  private byte[] digest(List<String> lockNames) {
     MessageDigest digest = sha256();
     add(owner, digest);
     lockNames.forEach(lockName -> add(lockName, digest));
-    return new ReservationId(PREFIX + HexFormat.of().formatHex(digest.digest(), 0, DIGEST_BYTES));
+    return digest.digest();
   }
 
   private static MessageDigest sha256() {
@@ -59,14 +95,19 @@ public record ReservationId(String name) {
     return NAME.matcher(holder).matches();
   }
 
+  /** Returns the last 48 bits of the digest in a name. A number of Lua holds them exactly. */
+  public static long fingerprintOf(String name) {
+    return HexFormat.fromHexDigitsToLong(name, name.length() - FINGERPRINT_DIGITS, name.length());
+  }
+
   /**
-   * Returns the key for an acquisition that only frees a mutex for this reservation, so that other
-   * calls for this reservation do not take it for a rival. Its token is {@code <token>.<mark>}. The
-   * mark is a zero and the last 48 bits of the digest as a decimal number, because lists take a
-   * token with other characters after the dot for that of another program.
+   * Returns the key for an acquisition that only frees a mutex for this owner, so that the owner's
+   * other calls do not take it for a rival. Its token is {@code <token>.<mark>}. The mark is a zero
+   * and a fingerprint as a decimal number, because lists take a token with other characters after
+   * the dot for that of another program.
    */
   public LeaseKey marked(LeaseKey key) {
-    long mark = HexFormat.fromHexDigitsToLong(name, name.length() - MARK_DIGITS, name.length());
+    long mark = fingerprintOf(nameFor(key.lockName()));
     return new LeaseKey(
         key.lockName(),
         key.kind(),
@@ -78,16 +119,10 @@ public record ReservationId(String name) {
 
   /**
    * Returns the key of the reservation that a request with the given key creates. {@link
-   * LockBackend#release} frees that reservation, unless another call has extended it. The token of
-   * the result is {@code <random token>@<name>}.
+   * LockBackend#release} frees that reservation, unless another call has extended it.
    */
   public LeaseKey keyOf(LeaseKey request) {
-    String token = request.token();
-    int endOfRandom = token.indexOf('.'); // See ReservationBackend.Resumed.
-    return new LeaseKey(
-        request.lockName(),
-        (endOfRandom < 0 ? token : token.substring(0, endOfRandom)) + '@' + name,
-        request.leaseTime(),
-        request.waitTime());
+    String token = request.token().substring(0, RANDOM_CHARACTERS) + tag + '@' + name;
+    return new LeaseKey(request.lockName(), token, request.leaseTime(), request.waitTime());
   }
 }

@@ -12,11 +12,13 @@ import io.holdfast.lock.LockClient;
 import io.holdfast.lock.LockHolder;
 import io.holdfast.lock.LockOptions;
 import io.holdfast.lock.ReleaseResult;
+import io.holdfast.lock.ReservationStatus;
 import io.holdfast.lock.testkit.RealTime;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
@@ -234,6 +236,104 @@ public abstract class ReservationContract extends ContractKit {
 
     assertThat(seats.tryResumeAsync(ANN).toCompletableFuture().get()).isEmpty();
     seats.tryResumeAsync(BOB).toCompletableFuture().get().orElseThrow().close();
+  }
+
+  @Test
+  void tryExtendReservation_extendsTheTimeButNeverShortensIt() {
+    DistributedLock seats = seats();
+    assertThat(seats.tryReserve(ANN, TIME)).isTrue();
+
+    assertThat(seats().tryExtendReservation(ANN, Duration.ofDays(3))).isTrue();
+    assertThat(seats.tryExtendReservation(ANN, Duration.ofMillis(1))).isTrue();
+
+    assertThat(seats.reservationStatus(ANN).remaining())
+        .isBetween(Duration.ofDays(2), Duration.ofDays(3));
+  }
+
+  @Test
+  void tryExtendReservation_createsNone_andExtendsNoOtherHolder() {
+    DistributedLock seats = seats();
+    assertThat(seats.tryExtendReservation(ANN, TIME)).isFalse();
+    assertThat(seats.tryReserve(BOB, TIME)).isTrue();
+
+    assertThat(seats.tryExtendReservation(ANN, Duration.ofDays(3))).isFalse();
+
+    assertThat(seats.reservationStatus(BOB).remaining()).isPositive().isLessThanOrEqualTo(TIME);
+    try (Lease lease = seats.tryResume(BOB).orElseThrow()) {
+      assertThat(seats.tryExtendReservation(BOB, TIME)).isFalse();
+      lease.ensureHeld();
+    }
+  }
+
+  @Test
+  void cancelReservation_servesAWaiter() throws Exception {
+    DistributedLock seats = seats();
+    assertThat(seats.tryReserve(ANN, TIME)).isTrue();
+    assertThat(seats.tryExtendReservation(ANN, TIME)).isTrue();
+    LockClient other = client();
+    CompletableFuture<Lease> waiter = lock(other, lastName()).acquireAsync().toCompletableFuture();
+    await().until(() -> !other.admin().localWaiters().isEmpty());
+
+    seats().cancelReservation(ANN);
+
+    assertThat(waiter.get().release()).isEqualTo(ReleaseResult.RELEASED);
+    assertSeatsAreFree();
+  }
+
+  @Test
+  void cancelReservation_leavesAnotherOwner_andAResumedLease() {
+    DistributedLock seats = seats();
+    seats.cancelReservation(ANN);
+    assertThat(seats.tryReserve(BOB, TIME)).isTrue();
+
+    seats.cancelReservation(ANN);
+    Lease lease = seats.tryResume(BOB).orElseThrow();
+    seats.cancelReservation(BOB);
+
+    assertThat(lease.release()).isEqualTo(ReleaseResult.RELEASED);
+  }
+
+  @Test
+  void reservationStatus_tellsTheOwnerFromOtherHolders() throws Exception {
+    DistributedLock seats = seats();
+    Set<String> all = Set.copyOf(names());
+    ReservationStatus taken = new ReservationStatus(Set.of(), all, Duration.ZERO);
+    assertThat(seats.reservationStatus(ANN))
+        .isEqualTo(new ReservationStatus(Set.of(), Set.of(), Duration.ZERO));
+
+    Lease lease = seats.acquire();
+    assertThat(seats.reservationStatus(ANN)).isEqualTo(taken);
+    lease.reserve(ANN, TIME);
+
+    assertThat(seats.reservationStatus(BOB)).isEqualTo(taken);
+    assertThat(seats.reservationStatus(ANN).owned()).containsExactlyElementsOf(names());
+    assertThat(seats.reservationStatus(ANN).taken()).isEmpty();
+  }
+
+  @Test
+  void reservationStatus_refusesNoSimultaneousCallOfTheOwner() throws Exception {
+    DistributedLock page = seats();
+    DistributedLock payment = seats();
+    assertThat(payment.tryReserve(ANN, TIME)).isTrue();
+
+    for (int round = 0; round < 10; round++) {
+      CompletableFuture<ReservationStatus> status =
+          page.reservationStatusAsync(ANN).toCompletableFuture();
+      assertThat(payment.tryExtendReservation(ANN, TIME)).isTrue();
+      assertThat(status.get().owned()).containsExactlyElementsOf(names());
+    }
+  }
+
+  @Test
+  void asynchronousCalls_extendAndCancel() throws Exception {
+    DistributedLock seats = seats();
+    assertThat(seats.tryReserve(ANN, TIME)).isTrue();
+
+    assertThat(seats.tryExtendReservationAsync(ANN, TIME).toCompletableFuture().get()).isTrue();
+    seats.cancelReservationAsync(ANN).toCompletableFuture().get();
+
+    assertThat(seats.tryExtendReservationAsync(ANN, TIME).toCompletableFuture().get()).isFalse();
+    assertThat(seats.tryReserve(BOB, TIME)).isTrue();
   }
 
   @Test

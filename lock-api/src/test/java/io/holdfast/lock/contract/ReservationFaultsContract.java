@@ -25,6 +25,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
 import java.util.function.Supplier;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
@@ -187,27 +188,157 @@ public abstract class ReservationFaultsContract extends ContractKit {
     seats(healthy).tryAcquire(LONG).orElseThrow().close();
   }
 
-  @Test
-  void repeatedRequests_ofAnEarlierLease_doNotTouchTheNextReservation() throws Exception {
+  /** Returns the requests of these kinds for both mutexes, as they are sent. */
+  private List<Supplier<CompletionStage<?>>> record(String... methods) {
     List<Supplier<CompletionStage<?>>> sent = new CopyOnWriteArrayList<>();
-    InterceptedReservations.Fault recorded =
-        send -> {
-          sent.add(send);
-          return send.get();
-        };
-    for (int i = 0; i < names.size(); i++) {
-      faults.inject("resume", i, recorded);
-      faults.inject("convert", i, recorded);
+    for (String method : methods) {
+      for (int i = 0; i < names.size(); i++) {
+        faults.inject(
+            method,
+            i,
+            send -> {
+              sent.add(send);
+              return send.get();
+            });
+      }
     }
+    return sent;
+  }
+
+  private static void repeat(List<Supplier<CompletionStage<?>>> requests, int count) {
+    assertThat(requests).hasSize(count);
+    requests.forEach(request -> request.get().toCompletableFuture().join());
+  }
+
+  @Test
+  void repeatedRequests_ofAnEarlierLease_doNotTouchItsReservation() {
+    List<Supplier<CompletionStage<?>>> sent = record("resume", "convert");
     assertThat(seats(faulty).tryReserve(BOB, TIME)).isTrue();
     seats(faulty).tryResume(BOB).orElseThrow().reserve(BOB, TIME);
-    assertThat(seats(faulty).tryReserve(BOB, TIME)).isTrue();
 
-    for (Supplier<CompletionStage<?>> request : sent) {
-      request.get().toCompletableFuture().get();
-    }
+    repeat(sent, 4);
 
-    assertThat(sent).hasSize(4);
     assertResumable(BOB);
+  }
+
+  /** Only a call with a retry time sends a request to resume twice. */
+  @Test
+  void repeatedRequests_ofAnEarlierLease_doNotTouchTheNextReservation() {
+    List<Supplier<CompletionStage<?>>> sent = record("resume", "convert");
+    DistributedLock seats = faulty.multiLock(names, RETRIED);
+    assertThat(seats.tryReserve(BOB, TIME)).isTrue();
+    seats.tryResume(BOB).orElseThrow().reserve(BOB, TIME);
+    assertThat(seats.tryReserve(BOB, TIME)).isTrue();
+
+    repeat(sent, 4);
+
+    assertResumable(BOB);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"0, true", "1, true", "0, false", "1, false"})
+  void tryExtendReservation_withoutAReply_throwsAndKeepsTheReservation(int before, boolean hasRun) {
+    assertThat(seats(healthy).tryReserve(ANN, TIME)).isTrue();
+    faults.inject("reserve", before, hasRun ? LOST_REPLY : LOST_REQUEST);
+
+    assertUnavailable(() -> assertThat(seats(faulty).tryExtendReservation(ANN, TIME)).isTrue());
+    faulty.close(); // Waits for any release.
+
+    assertResumable(ANN);
+  }
+
+  @Test
+  void tryExtendReservation_repeatedAfterACancellation_reservesNothing() {
+    assertThat(seats(healthy).tryReserve(ANN, TIME)).isTrue();
+    List<Supplier<CompletionStage<?>>> sent = record("reserve");
+    assertThat(seats(faulty).tryExtendReservation(ANN, TIME)).isTrue();
+    seats(healthy).cancelReservation(ANN);
+
+    repeat(sent, 2);
+
+    assertThat(seats(healthy).reservationStatus(ANN).owned()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"0, true", "1, true", "0, false", "1, false"})
+  void cancelReservation_withoutAReply_throwsAndIsRepeated(int before, boolean hasRun)
+      throws Exception {
+    assertThat(seats(healthy).tryReserve(ANN, TIME)).isTrue();
+    faults.inject("releaseAll", before, hasRun ? LOST_REPLY : LOST_REQUEST);
+
+    assertUnavailable(() -> seats(faulty).cancelReservation(ANN));
+
+    seats(healthy).tryAcquire(LONG).orElseThrow().close();
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1})
+  void statusAndCancellation_thatCannotReadAMutex_throw(int before) {
+    faults.inject("read", before, LOST_REPLY);
+    assertUnavailable(() -> seats(faulty).cancelReservation(ANN));
+
+    faults.inject("read", before, LOST_REPLY);
+    assertUnavailable(() -> assertThat(seats(faulty).reservationStatus(ANN)).isNull());
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1})
+  void extensionAndCancellation_withARetryTime_succeedAfterALostReply(int before) {
+    DistributedLock seats = faulty.multiLock(names, RETRIED);
+    assertThat(seats.tryReserve(ANN, TIME)).isTrue();
+    faults.inject("reserve", before, LOST_REPLY);
+    faults.inject("read", before, LOST_REPLY);
+    faults.inject("releaseAll", before, LOST_REQUEST);
+
+    assertThat(seats.tryExtendReservation(ANN, TIME)).isTrue();
+    seats.cancelReservation(ANN);
+
+    assertThat(seats(healthy).tryReserve(BOB, TIME)).isTrue();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void cancelReservation_repeatedAfterTheNextReservation_leavesIt(boolean isExtended) {
+    List<Supplier<CompletionStage<?>>> sent = record("releaseAll");
+    reserveAndExtend(isExtended);
+    seats(faulty).cancelReservation(ANN);
+    reserveAndExtend(isExtended);
+
+    repeat(sent, 2);
+
+    assertResumable(ANN);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"false, false", "false, true", "true, false", "true, true"})
+  void cancelReservation_thatArrivesAfterAnExtension_leavesIt(
+      boolean wasExtended, boolean isByTryReserve) {
+    reserveAndExtend(wasExtended);
+    CountDownLatch haveRead = new CountDownLatch(names.size());
+    CompletableFuture<Void> extended = new CompletableFuture<>();
+    for (int i = 0; i < names.size(); i++) {
+      faults.inject(
+          "releaseAll",
+          i,
+          send -> {
+            haveRead.countDown();
+            return extended.thenCompose(done -> send.get());
+          });
+    }
+    CompletionStage<Void> late = faulty.multiLock(names, RETRIED).cancelReservationAsync(ANN);
+    await().until(() -> haveRead.getCount() == 0);
+
+    DistributedLock seats = seats(healthy);
+    assertThat(isByTryReserve ? seats.tryReserve(ANN, TIME) : seats.tryExtendReservation(ANN, TIME))
+        .isTrue();
+    extended.complete(null);
+
+    assertThat(late).succeedsWithin(LONG);
+    assertResumable(ANN);
+  }
+
+  private void reserveAndExtend(boolean isExtended) {
+    assertThat(seats(healthy).tryReserve(ANN, TIME)).isTrue();
+    assertThat(!isExtended || seats(healthy).tryExtendReservation(ANN, TIME)).isTrue();
   }
 }

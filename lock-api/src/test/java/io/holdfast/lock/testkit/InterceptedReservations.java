@@ -1,6 +1,7 @@
 package io.holdfast.lock.testkit;
 
 import io.holdfast.lock.BackendException;
+import io.holdfast.lock.spi.LeaseKey;
 import io.holdfast.lock.spi.LockBackend;
 import io.holdfast.lock.spi.ReservationBackend;
 import java.lang.reflect.InvocationHandler;
@@ -61,6 +62,7 @@ public final class InterceptedReservations {
             switch (method.getName()) {
               case "reservations" -> Optional.of(reservations);
               case "acquisitionBatchSize" -> 0;
+              case "releaseAll" -> releaseAll((List<?>) arguments[0]);
               case "watch", "close" -> null;
               default -> method.invoke(target, arguments);
             });
@@ -76,9 +78,21 @@ public final class InterceptedReservations {
             throw new LinkageError(e.toString(), e);
           }
         };
+    return intercept(method.getName(), send);
+  }
+
+  /** A cancellation sends these requests. Their name for {@link #inject} is "releaseAll". */
+  private List<CompletionStage<?>> releaseAll(List<?> keys) {
+    return keys.stream()
+        .<CompletionStage<?>>map(
+            key -> intercept("releaseAll", () -> target.release((LeaseKey) key)))
+        .toList();
+  }
+
+  private CompletionStage<?> intercept(String method, Supplier<CompletionStage<?>> send) {
     Fault fault = Supplier::get;
     for (Rule rule : rules) {
-      if (rule.method().equals(method.getName()) && rule.skipped().getAndDecrement() == 0) {
+      if (rule.method().equals(method) && rule.skipped().getAndDecrement() == 0) {
         fault = rule.fault();
       }
     }

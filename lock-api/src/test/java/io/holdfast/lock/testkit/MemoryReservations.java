@@ -38,6 +38,12 @@ record MemoryReservations(MemoryBackend backend, MemoryBackend.Store store)
     return grant.key().token().equals(id.marked(unmarked).token());
   }
 
+  /** Every reservation of this backend has a tag, which follows ten random characters. */
+  private static boolean isOwned(Grant grant, ReservationId id) {
+    return ReservationId.isName(holderOf(grant))
+        && id.keyOf(grant.key()).token().startsWith(randomPartOf(grant));
+  }
+
   private @Nullable Grant grantOf(LeaseKey key) {
     return store.live(LockId.of(key)).stream().findFirst().orElse(null);
   }
@@ -53,37 +59,49 @@ record MemoryReservations(MemoryBackend backend, MemoryBackend.Store store)
 
   @Override
   public CompletionStage<ReserveReply> reserve(
-      List<LeaseKey> keys,
-      ReservationId id,
-      Duration time,
-      boolean extendsOthers,
-      Duration retryTime) {
-    return backend.runAndNotify(callbacks -> reserveNow(keys.get(0), id, time, extendsOthers));
+      List<LeaseKey> keys, ReservationId id, Duration time, Mode mode, Duration retryTime) {
+    return backend.runAndNotify(callbacks -> reserveNow(keys.get(0), id, time, mode));
   }
 
-  private ReserveReply reserveNow(
-      LeaseKey key, ReservationId id, Duration time, boolean extendsOthers) {
+  private ReserveReply reserveNow(LeaseKey key, ReservationId id, Duration time, Mode mode) {
     Grant present = grantOf(key);
     long endsAt = store.time.nanoTime() + time.toNanos();
+    if (mode == Mode.EXTEND && (present == null || !isOwned(present, id))) {
+      return new ReserveReply.Taken();
+    }
     if (present == null) {
       if (store.queue.of(LockType.MUTEX, key.lockName()).findAny().isPresent()) {
         return new ReserveReply.Undecided(0);
       }
       store.recalls.forget(key);
       set(id.keyOf(key), endsAt);
-    } else if (!holderOf(present).equals(id.name())) {
+    } else if (!isOwned(present, id)) {
       return store.recalls.isRetained(key) || isMarked(present, id)
           ? new ReserveReply.Undecided(0)
           : new ReserveReply.Taken();
     } else if (present.key().equals(id.keyOf(key))) {
       set(present.key(), Math.max(endsAt, present.endsAt()));
-    } else if (extendsOthers) {
-      LeaseKey extended = withToken(key, randomPartOf(present) + ".1@" + id.name());
+    } else if (mode != Mode.CREATE) {
+      LeaseKey extended = withToken(key, id.keyOf(key).token().replace("@", ".1@"));
       set(extended, Math.max(endsAt, present.endsAt()));
     } else {
       return new ReserveReply.NotExtended();
     }
     return new ReserveReply.Reserved();
+  }
+
+  @Override
+  public CompletionStage<List<State>> read(List<LeaseKey> keys, ReservationId id) {
+    return backend.runAndNotify(callbacks -> List.of(stateOf(grantOf(keys.get(0)), id)));
+  }
+
+  private State stateOf(@Nullable Grant grant, ReservationId id) {
+    if (grant == null) {
+      return new State.Free();
+    }
+    return isOwned(grant, id)
+        ? new State.Owned(grant.key(), Duration.ofNanos(grant.endsAt() - store.time.nanoTime()))
+        : new State.Taken();
   }
 
   @Override
@@ -100,7 +118,7 @@ record MemoryReservations(MemoryBackend backend, MemoryBackend.Store store)
     LeaseKey resumed;
     if (isResumed(present, key)) {
       resumed = present.key();
-    } else if (holderOf(present).equals(id.name()) && !randomPartOf(present).equals(key.token())) {
+    } else if (isOwned(present, id) && !present.key().equals(id.keyOf(key))) {
       resumed = withToken(key, key.token() + '.' + Long.toUnsignedString(present.endsAt()));
     } else {
       return List.of();

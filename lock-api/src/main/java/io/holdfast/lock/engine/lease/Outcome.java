@@ -28,19 +28,25 @@ public sealed interface Outcome {
     }
   }
 
-  /** The lock was reserved, so there is no lease. */
-  record Reserved() implements Outcome {
+  /** A call for reservations has succeeded, and gives no lease. */
+  record Completed() implements Outcome {
     @Override
     public void reportTo(LockEvents.Acquiring events) {
       events.ended(AcquireEnd.GRANTED, null);
     }
   }
 
-  /** A call to reserve has found another holder, or a call to resume has found no reservation. */
-  record Refused() implements Outcome {
+  /**
+   * A call for reservations has found a mutex that it cannot use.
+   *
+   * @param isContended whether the mutex is known to have another holder, and is not just free
+   */
+  record Refused(boolean isContended) implements Outcome {
     @Override
     public void reportTo(LockEvents.Acquiring events) {
-      events.contended();
+      if (isContended) {
+        events.contended();
+      }
       events.ended(AcquireEnd.TAKEN, null);
     }
   }

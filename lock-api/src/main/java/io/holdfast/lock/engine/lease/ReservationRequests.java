@@ -18,14 +18,14 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
-/** What the calls that make or resume the reservation of one lock have in common. Immutable. */
+/** What the calls for the reservations of one lock have in common. Immutable. */
 public final class ReservationRequests {
 
   public final ReservationBackend backend;
   public final ReservationId id;
-  private final NamedLocks locks;
+  public final NamedLocks locks;
+  public final List<String> lockNames;
   private final Engine engine;
-  private final int mutexCount;
 
   /**
    * Checks a call before it changes anything.
@@ -54,7 +54,7 @@ public final class ReservationRequests {
             .backend
             .reservations()
             .orElseThrow(() -> engine.unsupported("reservations", alternative));
-    this.mutexCount = lockNames.size();
+    this.lockNames = lockNames;
   }
 
   /** Returns the time of a reservation in whole milliseconds, or throws if it is out of range. */
@@ -99,7 +99,7 @@ public final class ReservationRequests {
 
     private Repeated(
         Supplier<CompletionStage<T>> request, Predicate<Throwable> keepsWaiting, long expiresAt) {
-      super(engine, engine.groupLimiter(mutexCount), expiresAt, request);
+      super(engine, engine.groupLimiter(lockNames.size()), expiresAt, request);
       this.keepsWaiting = keepsWaiting;
     }
 
@@ -112,7 +112,7 @@ public final class ReservationRequests {
             pending.end();
           });
       // A caller waits for the first attempt, so only a large lock queues that attempt.
-      if (mutexCount > Engine.SMALL_CALL) {
+      if (lockNames.size() > Engine.SMALL_CALL) {
         failAtClose();
         send();
       } else {

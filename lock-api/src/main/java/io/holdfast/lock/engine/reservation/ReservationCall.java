@@ -21,22 +21,24 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A call that reserves or resumes all mutexes of a lock, or none. It has one token, and waits for
- * no other holder. Thread-safe.
+ * A call for the reservations of a lock's mutexes. It has one token, and waits for no other holder.
+ * Thread-safe.
  *
- * <p>The backend changes one {@link Batch} in a step. The first batch is sent alone, so it decides
- * between simultaneous calls. The first refusal or failure stops the call: no further request is
- * sent. When no request is in flight any more, the call undoes its changes, and then ends. Only a
- * call that is aborted ends before it has undone them.
+ * <p>The backend handles one {@link Batch} in a step. The first refusal or failure stops the call:
+ * no further request is sent. When no request is in flight any more, the call undoes its changes,
+ * and then ends. Only a call that is aborted ends before it has undone them.
  */
 public abstract sealed class ReservationCall implements PendingOperation<Outcome>
-    permits ReserveCall, ResumeCall {
+    permits ReserveCall, ExtendCall, ResumeCall, StatusCall {
+
+  static final CompletionStage<Void> DONE = CompletableFuture.completedStage(null);
 
   private static final Logger LOG = LoggerFactory.getLogger(ReservationCall.class);
 
@@ -62,7 +64,9 @@ public abstract sealed class ReservationCall implements PendingOperation<Outcome
   /** Whether a request has got no reply, so that it may still run. */
   volatile boolean hasLostReply;
 
+  /** One for each mutex; none unless the call counts as an acquisition. */
   private final List<LockEvents.Acquiring> listeners;
+
   private final RequestLimiter limiter;
   private final long retryUntil;
   private final Consumer<Outcome> onClose = this::abort;
@@ -76,14 +80,16 @@ public abstract sealed class ReservationCall implements PendingOperation<Outcome
    * Creates a call that has not started yet.
    *
    * @param caller the thread that will wait for it; null if it is asynchronous
+   * @param isAcquisition whether the call takes mutexes, so that meters count it and a shutdown
+   *     refuses it
    */
   ReservationCall(
-      NamedLocks locks,
-      List<String> names,
-      LockOptions options,
       ReservationRequests requests,
-      @Nullable Thread caller) {
-    this.locks = locks;
+      LockOptions options,
+      @Nullable Thread caller,
+      boolean isAcquisition) {
+    List<String> names = requests.lockNames;
+    this.locks = requests.locks;
     this.engine = locks.engine;
     this.requests = requests;
     this.options = options;
@@ -94,17 +100,24 @@ public abstract sealed class ReservationCall implements PendingOperation<Outcome
         new LeaseKey(names.get(0), engine.newToken(), options.leaseTime(), Duration.ZERO);
     List<LeaseKey> keys = names.stream().map(first::withName).toList();
     this.batches = requests.batchesOf(keys).stream().map(Batch::new).toList();
-    this.listeners = keys.stream().map(key -> Acquisition.listener(engine, options, key)).toList();
+    this.listeners =
+        isAcquisition
+            ? keys.stream().map(key -> Acquisition.listener(engine, options, key)).toList()
+            : List.of();
   }
 
   /** Sends the requests. The stage completes when none is in flight. */
   abstract CompletionStage<?> sendRequests();
 
   /** Returns the outcome after all requests have succeeded. */
-  abstract Outcome succeed();
+  Outcome succeed() {
+    return new Outcome.Completed();
+  }
 
   /** Starts to undo the changes. The call waits for the stage. */
-  abstract CompletionStage<?> undo();
+  CompletionStage<?> undo() {
+    return DONE;
+  }
 
   @Override
   public final CompletionStage<Outcome> outcome() {
@@ -126,11 +139,26 @@ public abstract sealed class ReservationCall implements PendingOperation<Outcome
     return this;
   }
 
+  /** A request that is served during a shutdown may still read, extend and cancel. */
   private void stopIfShuttingDown() {
-    stopped.compareAndSet(null, locks.refusalFor(OwnerThread.idOf(caller)));
+    if (!listeners.isEmpty() || engine.closed) {
+      stopped.compareAndSet(null, locks.refusalFor(OwnerThread.idOf(caller)));
+    }
   }
 
   // ---- requests
+
+  /**
+   * Applies a step to one batch after the other, until the call stops. All clients use the same
+   * order, so the first common mutex decides between two calls that overlap.
+   */
+  final CompletionStage<Void> inOrder(Function<Batch, CompletionStage<Void>> step) {
+    CompletionStage<Void> last = DONE;
+    for (Batch batch : batches) {
+      last = last.thenCompose(done -> isStopped() ? DONE : step.apply(batch));
+    }
+    return last;
+  }
 
   /**
    * Sends a request when it is its turn, and again after a transient failure within the retry time.
@@ -206,7 +234,7 @@ public abstract sealed class ReservationCall implements PendingOperation<Outcome
 
   private static boolean isSuccess(Outcome how) {
     return switch (how) {
-      case Outcome.Granted _, Outcome.Reserved _ -> true;
+      case Outcome.Granted _, Outcome.Completed _ -> true;
       case Outcome.Refused _,
           Outcome.TimedOut _,
           Outcome.Unavailable _,
@@ -237,7 +265,7 @@ public abstract sealed class ReservationCall implements PendingOperation<Outcome
     try {
       locks.callsOutsideQueues.remove(onClose);
 
-      how.reportTo(listeners.get(0));
+      listeners.stream().limit(1).forEach(how::reportTo);
       Outcome ofOthers = isSuccess(how) ? how : new Outcome.Cancelled();
       listeners.stream().skip(1).forEach(ofOthers::reportTo);
     } catch (RuntimeException | LinkageError e) {

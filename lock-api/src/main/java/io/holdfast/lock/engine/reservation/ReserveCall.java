@@ -6,14 +6,13 @@ import io.holdfast.lock.ReleaseResult;
 import io.holdfast.lock.engine.lease.Acquisition;
 import io.holdfast.lock.engine.lease.LeaseHandle;
 import io.holdfast.lock.engine.lease.NamedLock;
-import io.holdfast.lock.engine.lease.NamedLocks;
 import io.holdfast.lock.engine.lease.Outcome;
 import io.holdfast.lock.engine.lease.OwnerThread;
 import io.holdfast.lock.engine.lease.ReservationRequests;
-import io.holdfast.lock.engine.runtime.Cleanup;
 import io.holdfast.lock.engine.runtime.Stages;
 import io.holdfast.lock.spi.LeaseKey;
 import io.holdfast.lock.spi.LockKind;
+import io.holdfast.lock.spi.ReservationBackend.Mode;
 import io.holdfast.lock.spi.ReservationBackend.ReserveReply;
 import java.time.Duration;
 import java.util.List;
@@ -21,7 +20,6 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,13 +36,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ReserveCall extends ReservationCall {
 
-  /** The most batches that are sent one by one, so that of two overlapping calls one succeeds. */
-  private static final int MAX_ONE_BY_ONE = 8;
-
   /** The pauses for one undecided mutex, even if slow requests have used up the time for it. */
   private static final int MIN_PAUSES = 4;
-
-  private static final CompletionStage<Void> DONE = CompletableFuture.completedStage(null);
 
   /** The wait for the last mutex of a batch that was undecided so far. */
   private record Wait(int position, long sinceNanos, int pauses) {
@@ -63,69 +56,24 @@ public final class ReserveCall extends ReservationCall {
   private final Duration time;
   private final Queue<Batch> notExtended = new ConcurrentLinkedQueue<>();
 
-  /** The first batch for which this call had nothing left to do. */
-  private final AtomicReference<@Nullable Batch> firstReserved = new AtomicReference<>();
-
   public ReserveCall(
-      NamedLocks locks,
-      List<String> names,
-      LockOptions options,
-      ReservationRequests requests,
-      Duration time,
-      @Nullable Thread caller) {
-    super(locks, names, options, requests, caller);
+      ReservationRequests requests, LockOptions options, Duration time, @Nullable Thread caller) {
+    super(requests, options, caller, /* isAcquisition= */ true);
     this.time = time;
   }
 
   @Override
   CompletionStage<?> sendRequests() {
     if (batches.size() == 1) {
-      return reserve(batches.get(0), /* extendsOthers= */ true);
+      return reserve(batches.get(0), Mode.CREATE_OR_EXTEND);
     }
-    int oneByOne = batches.size() <= MAX_ONE_BY_ONE ? batches.size() : 1;
-    CompletionStage<Void> first = DONE;
-    for (Batch batch : batches.subList(0, oneByOne)) {
-      first = first.thenCompose(done -> reserve(batch, /* extendsOthers= */ false));
-    }
-    List<Batch> others = batches.subList(oneByOne, batches.size());
-    return first
-        .thenCompose(done -> reserveAll(others, /* extendsOthers= */ false))
-        .thenCompose(done -> reserveAll(List.copyOf(notExtended), /* extendsOthers= */ true))
-        .thenRun(this::releaseIfOvertaken);
+    return inOrder(batch -> reserve(batch, Mode.CREATE))
+        .thenCompose(done ->
+            Stages.allOf(notExtended.stream().map(batch -> reserve(batch, Mode.CREATE_OR_EXTEND))));
   }
 
-  /**
-   * Releases the remaining mutexes if the reservation has ended during this call, because they
-   * cannot be resumed. The caller does not wait, because its result stays right.
-   *
-   * <pre>
-   * call 1   creates a                                           creates b
-   * others               second click   resume and free a and b
-   * </pre>
-   */
-  private void releaseIfOvertaken() {
-    Batch earliest = firstReserved.get();
-    if (earliest == null || isStopped()) {
-      return;
-    }
-    String name = earliest.keys.getFirst().lockName();
-    Cleanup.PendingRelease pending = engine.cleanup.expectRelease();
-    engine
-        .invokeWithTimeout(() -> engine.backend.isLocked(LockKind.MUTEX, name))
-        .thenAccept(isLocked -> {
-          if (!isLocked) {
-            undo();
-          }
-        })
-        .whenComplete((done, thrown) -> pending.end());
-  }
-
-  private CompletionStage<Void> reserveAll(List<Batch> some, boolean extendsOthers) {
-    return Stages.allOf(some.stream().map(batch -> reserve(batch, extendsOthers)));
-  }
-
-  private CompletionStage<Void> reserve(Batch batch, boolean extendsOthers) {
-    return reserve(batch, extendsOthers, /* decided= */ 0, Wait.NONE);
+  private CompletionStage<Void> reserve(Batch batch, Mode mode) {
+    return reserve(batch, mode, /* decided= */ 0, Wait.NONE);
   }
 
   /**
@@ -134,13 +82,11 @@ public final class ReserveCall extends ReservationCall {
    * @param decided the number of mutexes that this call has tried to free. If one of them is still
    *     undecided, another call is busy with it. That may be a second click, so this call pauses
    */
-  private CompletionStage<Void> reserve(
-      Batch batch, boolean extendsOthers, int decided, Wait earlier) {
+  private CompletionStage<Void> reserve(Batch batch, Mode mode, int decided, Wait earlier) {
     return send(
             batch,
             () ->
-                requests.backend.reserve(
-                    batch.keys, requests.id, time, extendsOthers, options.retryTime()))
+                requests.backend.reserve(batch.keys, requests.id, time, mode, options.retryTime()))
         .thenCompose(reply -> {
           // Not in the switch, whose first use fails while the memory is full.
           if (reply instanceof ReserveReply.Reserved || reply instanceof ReserveReply.NotExtended) {
@@ -148,19 +94,19 @@ public final class ReserveCall extends ReservationCall {
           }
           switch (reply) {
             case null -> {} // The call has stopped.
-            case ReserveReply.Reserved _ -> firstReserved.compareAndSet(null, batch);
+            case ReserveReply.Reserved _ -> {}
             case ReserveReply.NotExtended _ -> notExtended.add(batch);
-            case ReserveReply.Taken _ -> stop(new Outcome.Refused());
+            case ReserveReply.Taken _ -> stop(new Outcome.Refused(/* isContended= */ true));
             case ReserveReply.Undecided(int position) -> {
               Wait wait = earlier.reach(position, engine.now());
               if (position >= decided && !isStopped()) {
                 return acquireAndRelease(batch.keys.get(position).lockName())
-                    .thenCompose(done -> reserve(batch, extendsOthers, position + 1, wait));
+                    .thenCompose(done -> reserve(batch, mode, position + 1, wait));
               } else if (mayPause(wait) && !isStopped()) {
                 return pause(wait.pauses())
-                    .thenCompose(done -> reserve(batch, extendsOthers, 0, wait.afterPause()));
+                    .thenCompose(done -> reserve(batch, mode, 0, wait.afterPause()));
               }
-              stop(new Outcome.Refused());
+              stop(new Outcome.Refused(/* isContended= */ true));
             }
           }
           return DONE;
@@ -199,7 +145,7 @@ public final class ReserveCall extends ReservationCall {
           if (!(how instanceof Outcome.TimedOut)) {
             stop(how);
           } else if (isHeldByLocalRival(key)) {
-            stop(new Outcome.Refused());
+            stop(new Outcome.Refused(/* isContended= */ true));
           }
           return DONE;
         });
@@ -218,11 +164,6 @@ public final class ReserveCall extends ReservationCall {
     if (result == ReleaseResult.UNCONFIRMED) {
       stop(Outcome.Unavailable.withoutReply(engine.backend.requestTimeout()));
     }
-  }
-
-  @Override
-  Outcome succeed() {
-    return new Outcome.Reserved();
   }
 
   @Override

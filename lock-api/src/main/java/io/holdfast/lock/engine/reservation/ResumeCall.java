@@ -4,7 +4,6 @@ import io.holdfast.lock.Lease;
 import io.holdfast.lock.LockOptions;
 import io.holdfast.lock.engine.lease.LeaseHandle;
 import io.holdfast.lock.engine.lease.ManagedLease;
-import io.holdfast.lock.engine.lease.NamedLocks;
 import io.holdfast.lock.engine.lease.Outcome;
 import io.holdfast.lock.engine.lease.ReservationRequests;
 import io.holdfast.lock.engine.multi.MultiLease;
@@ -15,8 +14,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Queue;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,22 +26,35 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ResumeCall extends ReservationCall {
 
+  /** More batches are not sent in order, because their leases run while the others are sent. */
+  private static final int MAX_IN_ORDER = 256;
+
+  /** For the same reason, the order is given up after a tenth of the lease time. */
+  private static final int PARTS_OF_LEASE = 10;
+
   private final Map<Batch, List<Resumed>> replies = new ConcurrentHashMap<>();
   private volatile List<LeaseHandle> leases = List.of();
 
-  public ResumeCall(
-      NamedLocks locks,
-      List<String> names,
-      LockOptions options,
-      ReservationRequests requests,
-      @Nullable Thread caller) {
-    super(locks, names, options, requests, caller);
+  public ResumeCall(ReservationRequests requests, LockOptions options, @Nullable Thread caller) {
+    super(requests, options, caller, /* isAcquisition= */ true);
   }
 
+  /** The first batch is always sent alone, so it decides between calls for the same mutexes. */
   @Override
   CompletionStage<?> sendRequests() {
-    return resume(batches.get(0))
-        .thenCompose(first -> Stages.allOf(batches.stream().skip(1).map(this::resume)))
+    long orderNanos =
+        batches.size() > MAX_IN_ORDER ? 0 : options.leaseTime().toNanos() / PARTS_OF_LEASE;
+    long inOrderUntil = engine.now() + orderNanos;
+    Queue<Batch> rest = new ConcurrentLinkedQueue<>();
+    return inOrder(
+            batch -> {
+              if (replies.isEmpty() || engine.now() - inOrderUntil < 0) {
+                return resume(batch);
+              }
+              rest.add(batch);
+              return DONE;
+            })
+        .thenCompose(done -> Stages.allOf(rest.stream().map(this::resume)))
         .thenRun(this::startLeases);
   }
 
@@ -48,7 +62,7 @@ public final class ResumeCall extends ReservationCall {
     return send(batch, () -> requests.backend.resume(batch.keys, requests.id, options.retryTime()))
         .thenAccept(reply -> {
           if (reply != null && reply.isEmpty()) {
-            stop(new Outcome.Refused());
+            stop(new Outcome.Refused(/* isContended= */ false));
           } else if (reply != null) {
             batch.isChanged = true;
             replies.put(batch, reply);

@@ -21,6 +21,7 @@ import io.holdfast.lock.engine.EngineFixture;
 import io.holdfast.lock.engine.locks.ClientShutdown;
 import io.holdfast.lock.engine.locks.LockFactory;
 import io.holdfast.lock.engine.runtime.CallerListener;
+import io.holdfast.lock.spi.LeaseKey;
 import io.holdfast.lock.spi.LockBackend;
 import io.holdfast.lock.spi.LockEvents;
 import io.holdfast.lock.spi.LockKind;
@@ -194,7 +195,7 @@ class ReservationTest {
     assertFails(call, LockUnavailableException.class);
   }
 
-  // ---- waiters and losses
+  // ---- calls of one owner
 
   @Test
   void tryReserve_ofARetainedLockThatASecondClickReservesFirst_succeeds() {
@@ -212,25 +213,84 @@ class ReservationTest {
   /** With an earlier reservation, the last two of four requests extend it. */
   @ParameterizedTest
   @CsvSource({"false, 1", "true, 2", "true, 3"})
-  void tryReserve_thatASecondClickAndItsSaleOvertake_leavesNoMutexReserved(
+  void tryReserve_whileAnotherTabDropsItsFirstName_keepsItsSecondName(
       boolean isReserved, int before) {
     List<String> names = List.of("a", "b");
     DistributedLock seats = fixture.other.multiLock(names);
     if (isReserved) {
       assertThat(seats.tryReserve(ANN, TIME)).isTrue();
     }
-    CompletableFuture<Void> sold = new CompletableFuture<>();
-    faults.inject("reserve", before, send -> sold.thenCompose(done -> send.get()));
+    CompletableFuture<Void> dropped = new CompletableFuture<>();
+    faults.inject("reserve", before, send -> dropped.thenCompose(done -> send.get()));
     CompletionStage<Boolean> slow = faulty().multiLock(names).tryReserveAsync(ANN, TIME);
-    assertThat(seats.tryReserve(ANN, TIME)).isTrue();
-    seats.tryResume(ANN).orElseThrow().close();
+    fixture.other.lock("a").cancelReservation(ANN);
 
-    sold.complete(null);
+    dropped.complete(null);
     fixture.runtime.advance(MOMENT);
 
     assertThat(slow).isCompletedWithValue(true);
-    assertThat(fixture.store.isAnythingHeld()).isFalse();
+    assertThat(seats.reservationStatus(ANN).owned()).contains("b");
   }
+
+  // ---- the order of requests
+
+  private static List<String> row(int count) {
+    return IntStream.range(0, count).mapToObj(i -> "seat:" + (1_000 + i)).toList();
+  }
+
+  /** Returns the number of requests that a call sends while its second one has no reply. */
+  private long requestsOf(String method, Runnable call) {
+    faults.inject(method, 1, send -> send.get().thenCompose(reply -> new CompletableFuture<>()));
+    long before = fixture.backend.requests();
+    call.run();
+    return fixture.backend.requests() - before;
+  }
+
+  @Test
+  void callsThatTakeOrExtend_goInOrder_andTheStatusIsParallel() {
+    DistributedLock seats = faulty().multiLock(row(20));
+    assertThat(seats.tryReserve(ANN, TIME)).isTrue();
+
+    assertThat(
+            requestsOf("reserve", () -> assertThat(seats.tryReserveAsync(ANN, TIME)).isNotDone()))
+        .isEqualTo(2);
+    assertThat(
+            requestsOf(
+                "reserve",
+                () -> assertThat(seats.tryExtendReservationAsync(ANN, TIME)).isNotDone()))
+        .isEqualTo(2);
+    assertThat(requestsOf("read", () -> assertThat(seats.reservationStatusAsync(ANN)).isNotDone()))
+        .isEqualTo(20);
+    assertThat(requestsOf("resume", () -> assertThat(seats.tryResumeAsync(ANN)).isNotDone()))
+        .isEqualTo(2);
+  }
+
+  @Test
+  void tryResume_ofHundredsOfRequests_isParallel() {
+    DistributedLock seats = faulty().multiLock(row(257));
+    assertThat(seats.tryReserve(ANN, TIME)).isTrue();
+
+    assertThat(requestsOf("resume", () -> assertThat(seats.tryResumeAsync(ANN)).isNotDone()))
+        .isEqualTo(257);
+  }
+
+  @Test
+  void tryResume_whoseLeaseIsTooShortForTheOrder_succeeds() {
+    LockOptions brief = LockOptions.builder().leaseTime(Duration.ofSeconds(1)).build();
+    DistributedLock seats = fixture.client.multiLock(row(30), brief);
+    assertThat(seats.tryReserve(ANN, TIME)).isTrue();
+    fixture.backend.inject(Fault.DELAYS_REPLY);
+    CompletableFuture<Optional<Lease>> call = seats.tryResumeAsync(ANN).toCompletableFuture();
+
+    for (int roundTrips = 0; roundTrips < 5; roundTrips++) {
+      fixture.runtime.advance(Duration.ofMillis(60));
+      fixture.backend.sendDelayedReplies();
+    }
+
+    assertThat(call).isCompletedWithValueMatching(Optional::isPresent);
+  }
+
+  // ---- other holders
 
   @Test
   void tryReserve_ofAFreeLockWithAWaiter_leavesItToThatWaiter() {
@@ -423,6 +483,9 @@ class ReservationTest {
     assertThatIllegalStateException().isThrownBy(() -> lock.tryResume(ANN).orElseThrow());
     assertThatIllegalStateException()
         .isThrownBy(() -> assertThat(lock.tryReserve(ANN, TIME)).isTrue());
+    assertThatIllegalStateException().isThrownBy(() -> lock.cancelReservation(ANN));
+    assertThatIllegalStateException()
+        .isThrownBy(() -> assertThat(lock.reservationStatus(ANN)).isNull());
   }
 
   @Test
@@ -436,7 +499,28 @@ class ReservationTest {
     assertThat(elsewhere.tryResume(ANN)).isPresent();
   }
 
+  @Test
+  void duringAShutdown_anOwnerCanReadExtendAndCancel() {
+    reserve();
+    ClientShutdown.of(fixture.client).orElseThrow().awaitLast(List.of(), Duration.ZERO);
+
+    assertThat(lock.reservationStatus(ANN).owned()).containsExactly(NAME);
+    assertThat(lock.tryExtendReservation(ANN, TIME)).isTrue();
+    lock.cancelReservation(ANN);
+
+    assertThat(fixture.store.isAnythingHeld()).isFalse();
+  }
+
   // ---- listeners
+
+  @Test
+  void tryReserve_thatAFrameworkFailsAfterTheReply_leavesNothing() {
+    LockFactory.of(fixture.client).orElseThrow().setCallerListener(new RefusingListener());
+
+    assertThatThrownBy(() -> assertThat(lock.tryReserve(ANN, TIME)).isTrue()).hasMessage("refused");
+
+    assertThat(fixture.store.isAnythingHeld()).isFalse();
+  }
 
   @Test
   void tryResume_thatAFrameworkRefusesAfterTheGrant_putsTheReservationBack() {
@@ -458,17 +542,27 @@ class ReservationTest {
     }
 
     @Override
+    public void onReserved(String lockName) {
+      throw new IllegalStateException("refused");
+    }
+
+    @Override
     public void onRelease(Lease lease, boolean freesLock) {}
   }
 
   @Test
-  void calls_areReportedAsAcquisitions() {
+  void callsThatTakeALock_areReportedAsAcquisitions() {
     List<String> ends = new ArrayList<>();
     LockEvents events =
         new LockEvents() {
           @Override
           public Acquiring acquiring(String group, LockKind kind, String lockName) {
             return new Acquiring() {
+              @Override
+              public void contended() {
+                ends.add(lockName + " contended");
+              }
+
               @Override
               public void ended(AcquireEnd end, @Nullable Throwable failure) {
                 ends.add(lockName + " " + end);
@@ -481,9 +575,16 @@ class ReservationTest {
             .multiLock(List.of("a", "b"));
 
     assertThat(seats.tryReserve(ANN, TIME)).isTrue();
-    assertThat(seats.tryResume("bob")).isEmpty();
+    assertThat(seats.tryReserve("bob", TIME)).isFalse();
+    assertThat(ends)
+        .containsExactly("a GRANTED", "b GRANTED", "a contended", "a TAKEN", "b CANCELLED");
+    ends.clear();
 
-    assertThat(ends).containsExactly("a GRANTED", "b GRANTED", "a TAKEN", "b CANCELLED");
+    assertThat(seats.tryExtendReservation(ANN, TIME)).isTrue();
+    assertThat(seats.reservationStatus(ANN).owned()).hasSize(2);
+    seats.cancelReservation(ANN);
+    assertThat(seats.tryResume(ANN)).isEmpty();
+    assertThat(ends).containsExactly("a TAKEN", "b CANCELLED");
   }
 
   // ---- refusals
@@ -499,6 +600,9 @@ class ReservationTest {
         for (Runnable call :
             List.<Runnable>of(
                 () -> assertThat(other.tryReserve(ANN, TIME)).isTrue(),
+                () -> assertThat(other.tryExtendReservation(ANN, TIME)).isTrue(),
+                () -> assertThat(other.reservationStatus(ANN)).isNull(),
+                () -> other.cancelReservation(ANN),
                 () -> other.tryResume(ANN).orElseThrow(),
                 () -> lease.reserve(ANN, TIME))) {
           assertThatThrownBy(call::run)
@@ -520,6 +624,8 @@ class ReservationTest {
     assertThatIllegalArgumentException()
         .isThrownBy(() -> assertThat(lock.tryReserve(ANN, Duration.ZERO)).isTrue())
         .withMessageStartingWith("time must be more than zero");
+    assertThatThrownBy(() -> assertThat(lock.tryExtendReservation(ANN, null)).isTrue())
+        .hasMessage("time must not be null");
     lease.ensureHeld();
   }
 
@@ -527,9 +633,20 @@ class ReservationTest {
   void id_separatesTheOwnerFromTheNames() {
     assertThat(
             List.of(
-                ReservationId.of("a", List.of("b", "c")),
-                ReservationId.of("a", List.of("bc")),
-                ReservationId.of("ab", List.of("c"))))
+                ReservationId.of("a", List.of("b", "c")).name(),
+                ReservationId.of("a", List.of("bc")).name(),
+                ReservationId.of("ab", List.of("c")).name()))
         .doesNotHaveDuplicates();
+  }
+
+  /** Redis stores these digests. The two names are those that commit 1bd4b96a1 computes. */
+  @Test
+  void id_hasTheSameDigestsInAllVersions() {
+    ReservationId id = ReservationId.of("ann", List.of("job", "seat"));
+    LeaseKey request = new LeaseKey("job", "0123456789abcdefghijkl", TIME, Duration.ZERO);
+
+    assertThat(id.nameFor("job")).isEqualTo("reservation:035b8536f6f665ea0d759a8dc192bfc3");
+    assertThat(id.keyOf(request).token())
+        .isEqualTo("0123456789e_-FRnNCQaSl@reservation:451c218f9f49df42f741ee8735e1a5b2");
   }
 }

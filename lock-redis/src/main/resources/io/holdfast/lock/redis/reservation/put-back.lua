@@ -4,10 +4,10 @@
 -- KEYS  as for reserve.lua
 -- ARGV
 --   counter, seesSubscribers  see acquire.lua
---   count, token, id          those of resume.lua
+--   count, token, value       those of resume.lua
 -- Returns {the number of locks that the token held}
 
-local counter, seesSubscribers, count, token, id = unpack(ARGV)
+local counter, seesSubscribers, count, token, value = unpack(ARGV)
 
 -- @include common/clock.lua: serverTime
 -- @include common/mutex-release.lua: allowWrites, handOverOrFree, isUnreadable
@@ -26,7 +26,7 @@ for i = 1, tonumber(count) do
     local lock, left = lockAt(KEYS[i], counter, seesSubscribers), expiry - math.floor(now / 1000)
     allowWrites(lock)
     if left > 0 then
-      redis.call('SET', lock.key, token .. '@' .. id, 'PX', string.format('%.0f', left))
+      redis.call('SET', lock.key, value, 'PX', string.format('%.0f', left))
     else
       handOverOrFree(lock, now, holder)
     end

@@ -2,18 +2,20 @@
 --
 -- KEYS  as for reserve.lua
 -- ARGV
---   count, token, id  see reserve.lua
---   client            the client's name
---   lease, counter    see acquire.lua
---   receiptTime       see reservation.lua
---   deadline          see reserve.lua. A later request could find the owner's next reservation
--- Returns {GRANTED, now, fencing token, the expiry in the new value (reservation.lua)}, or {REFUSED or TOO_LATE, now}
+--   count, token, value    see reserve.lua
+--   client                 the client's name
+--   lease, counter         see acquire.lua
+--   receiptTime            see reservation.lua
+--   singleId..., deadline  see reserve.lua. A later request could find the owner's next reservation
+-- Returns {GRANTED, now, fencing token, for each lock the expiry in its new value (reservation.lua)},
+--         or {REFUSED or TOO_LATE, now}
 
-local count, token, id, client, lease, counter, receiptTime, deadline = unpack(ARGV)
+local count, token, value, client, lease, counter, receiptTime = unpack(ARGV, 1, 7)
+local singleIds, deadline = {unpack(ARGV, 8, #ARGV - 1)}, ARGV[#ARGV]
 
 -- @include common/clock.lua: fencingTokenAt, serverTime
 -- @include common/request.lua: longerOf
--- @include common/reservation.lua: TOO_LATE, hasReceipt, leaveReceipt, reservationOf, resumedExpiry
+-- @include common/reservation.lua: TOO_LATE, hasReceipt, isOwned, leaveReceipt, reservationOf, resumedExpiry, tagOf
 -- @include common/results.lua: GRANTED, REFUSED
 local time = serverTime()
 local now = tonumber(time)
@@ -25,25 +27,24 @@ end
 local fencingToken = fencingTokenAt(counter, time)
 
 local isRepeated = hasReceipt(KEYS[1], token, receiptTime)
-local expiry, leases = math.huge, {}
+local ownToken, id = reservationOf(value)
+local tag, expiries, leases = tagOf(ownToken), {}, {}
 for i = 1, tonumber(count) do
   local holder, left = redis.call('GET', KEYS[i]), redis.call('PTTL', KEYS[i])
-  local reservedBy, reservedFor = reservationOf(holder)
-  local resumed = resumedExpiry(holder, token)
-  if reservedFor == id and reservedBy ~= token and not isRepeated then
+  if holder ~= value and not isRepeated and isOwned(holder, tag, id, singleIds[i]) then
     -- Case 1: the lock is reserved, and not because this token has put it back or converted its lease.
-    expiry, leases[i] = math.min(expiry, math.floor(now / 1000) + left), lease
-  elseif resumed then
-    -- Case 2: the request is repeated. It may arrive after a renewal for a longer time.
-    expiry, leases[i] = math.min(expiry, resumed), longerOf(lease, left)
+    expiries[i], leases[i] = math.floor(now / 1000) + left, lease
   else
-    return {REFUSED, now}
+    -- Case 2: the request is repeated, or refused. A repeated one may arrive after a renewal for a longer time.
+    expiries[i], leases[i] = resumedExpiry(holder, token), longerOf(lease, left)
+    if not expiries[i] then
+      return {REFUSED, now}
+    end
   end
 end
 
-local value = token .. string.format('.%.0f@', expiry) .. client
 for i, millis in ipairs(leases) do
-  redis.call('SET', KEYS[i], value, 'PX', millis)
+  redis.call('SET', KEYS[i], token .. string.format('.%.0f@', expiries[i]) .. client, 'PX', millis)
 end
 leaveReceipt(KEYS[1], token, receiptTime)
-return {GRANTED, now, tonumber(fencingToken), expiry}
+return {GRANTED, now, tonumber(fencingToken), unpack(expiries)}

@@ -293,6 +293,24 @@ record BlockingCall(String method, String on, Preparation preparation) {
         one -> one.tryReserve("owner", BRIEFLY));
     add(
         calls,
+        "DistributedLock.tryExtendReservation(String, Duration)",
+        (clients, name) ->
+            ending(() -> {
+              var _ = clients.shared().lock(name).tryExtendReservation("owner", BRIEFLY);
+            }));
+    add(
+        calls,
+        "DistributedLock.reservationStatus(String)",
+        (clients, name) ->
+            ending(() -> {
+              var _ = clients.shared().lock(name).reservationStatus("owner");
+            }));
+    add(
+        calls,
+        "DistributedLock.cancelReservation(String)",
+        (clients, name) -> ending(() -> clients.shared().lock(name).cancelReservation("owner")));
+    add(
+        calls,
         "DistributedLock.tryResume(String)",
         (clients, name) -> ending(() -> released(clients.shared().lock(name).tryResume("owner"))));
     add(

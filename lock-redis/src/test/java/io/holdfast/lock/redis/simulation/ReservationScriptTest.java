@@ -11,7 +11,9 @@ import io.holdfast.lock.LockClient;
 import io.holdfast.lock.LockOptions;
 import io.holdfast.lock.LockUnavailableException;
 import io.holdfast.lock.ReleaseResult;
+import io.holdfast.lock.ReservationStatus;
 import io.holdfast.lock.redis.RedisLocks;
+import io.holdfast.lock.spi.ReservationId;
 import io.holdfast.server.embedded.VirtualRedis;
 import io.holdfast.server.simulation.VirtualHost;
 import java.time.Duration;
@@ -80,9 +82,85 @@ class ReservationScriptTest extends VirtualServerFixture {
     assertThat(scriptsRun()).isEqualTo(3);
   }
 
+  private static List<String> row(int count) {
+    return IntStream.range(0, count).mapToObj(i -> "seat:" + (1_000 + i)).toList();
+  }
+
+  private <T> T afterRoundTrips(int count, CompletionStage<T> call) {
+    network.advance(ONE_WAY.multipliedBy(2L * count + 1));
+    assertThat(call.toCompletableFuture()).isCompleted();
+    return call.toCompletableFuture().join();
+  }
+
+  @Test
+  void extensionTakesOneRoundTrip_andACancellationTwo() {
+    DistributedLock seats = client.multiLock(row(256));
+    reserve(seats);
+
+    assertThat(afterRoundTrips(1, seats.tryExtendReservationAsync(ANN, TIME))).isTrue();
+    afterRoundTrips(2, seats.cancelReservationAsync(ANN));
+
+    assertThat(command("KEYS", "holdfast:{*")).isEqualTo("*0\r\n");
+  }
+
+  @Test
+  void mapOfTwoThousandSeats_takesOneRoundTrip_andACommandOnlyForTheOwnersSeats() {
+    List<String> hall = row(2_000);
+    assertThat(await(client.multiLock(hall.subList(0, 900)).tryReserveAsync("bob", TIME))).isTrue();
+    reserve(client.multiLock(hall.subList(900, 904)));
+    resetCounts();
+
+    ReservationStatus map = afterRoundTrips(1, client.multiLock(hall).reservationStatusAsync(ANN));
+
+    assertThat(map.taken()).containsExactlyElementsOf(hall.subList(0, 900));
+    assertThat(map.owned()).containsExactlyElementsOf(hall.subList(900, 904));
+    assertThat(List.of(calls("mget"), calls("pttl"), calls("get"))).containsExactly(8L, 4L, 0L);
+  }
+
+  @Test
+  void status_countsTheKeysOfOtherProgramsAsTaken() {
+    List<String> names = List.of("empty", "free", "negative", "set", "text");
+    command("SET", "holdfast:{empty}", "");
+    command("SET", "holdfast:{negative}", "-1");
+    command("SADD", "holdfast:{set}", "member");
+    command("SET", "holdfast:{text}", "of another program");
+
+    assertThat(await(client.multiLock(names).reservationStatusAsync(ANN)).taken())
+        .containsExactly("empty", "negative", "set", "text");
+  }
+
+  /** Stores what commit 1bd4b96a1 stores. */
+  private void reserveWithoutTag(List<String> names) {
+    String value = "0123456789abcdefghijkl@" + ReservationId.of(ANN, names).name();
+    names.forEach(name -> command("SET", "holdfast:{" + name + "}", value, "PX", "600000"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void reservationsWithoutATag_areReadExtendedResumedAndCancelled(boolean areSingle) {
+    List<String> names = List.of("a", "b");
+    DistributedLock seats = client.multiLock(names);
+    Runnable reserve =
+        areSingle
+            ? () -> names.forEach(name -> reserveWithoutTag(List.of(name)))
+            : () -> reserveWithoutTag(names);
+    reserve.run();
+    assertThat(await(seats.reservationStatusAsync("bob")).taken()).hasSize(2);
+
+    assertThat(afterRoundTrips(2, seats.reservationStatusAsync(ANN)).owned()).hasSize(2);
+    assertThat(await(seats.tryExtendReservationAsync(ANN, TIME))).isTrue();
+    reserve.run();
+    await(resume(seats).releaseAsync());
+    reserve.run();
+    await(seats.cancelReservationAsync(ANN));
+
+    assertThat(command("KEYS", "holdfast:{*")).isEqualTo("*0\r\n");
+  }
+
   @Test
   void owner_reachesRedisOnlyAsADigest() {
     reserve(lock);
+    assertThat(await(lock.reservationStatusAsync(ANN)).owned()).containsExactly(NAME);
     await(resume(lock).reserveAsync(ANN, TIME));
 
     assertThat(sent).isNotEmpty().noneMatch(words -> String.join(" ", words).contains("Ann"));
@@ -378,6 +456,18 @@ class ReservationScriptTest extends VirtualServerFixture {
   }
 
   @Test
+  void resumeWithoutAReply_putsEachNameBack_withItsOwnEnd() {
+    reserve(lock);
+    assertThat(await(client.lock("brief").tryReserveAsync(ANN, Duration.ofMinutes(1)))).isTrue();
+    CompletionStage<?> call = client.multiLock(List.of("brief", NAME)).tryResumeAsync(ANN);
+    loseReply();
+
+    assertUnavailable(call);
+
+    assertThat(remaining()).isGreaterThan(TIME.minusSeconds(11));
+  }
+
+  @Test
   void resumeWithoutAReply_whoseReservationHasExpiredSince_servesTheNextWaiter() {
     assertThat(await(lock.tryReserveAsync(ANN, Duration.ofMillis(500)))).isTrue();
     CompletionStage<Lease> waiter = elsewhere.acquireAsync();
@@ -391,11 +481,12 @@ class ReservationScriptTest extends VirtualServerFixture {
   }
 
   @Test
-  void resume_onAServerThatHasBecomeAReplica_throwsInsteadOfFindingNoReservation() {
+  void calls_onAServerThatHasBecomeAReplica_throwInsteadOfFindingNoReservation() {
     learnTheClock();
     command("REPLICAOF", "nowhere", "6379");
 
     assertUnavailable(lock.tryResumeAsync(ANN));
+    assertUnavailable(lock.tryExtendReservationAsync(ANN, TIME));
   }
 
   @Test
@@ -426,11 +517,12 @@ class ReservationScriptTest extends VirtualServerFixture {
 
     reserve(replicated);
     reserve(replicated);
+    assertThat(await(replicated.tryExtendReservationAsync(ANN, TIME))).isTrue();
     Lease lease = resume(replicated);
     await(lease.reserveAsync(ANN, TIME));
 
     assertThat(lease.guarantee()).isEqualTo(new Guarantee.Replicas(1));
-    assertThat(calls("wait")).isEqualTo(4);
+    assertThat(calls("wait")).isEqualTo(5);
   }
 
   @Test

@@ -17,6 +17,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
+import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -47,27 +48,29 @@ record RedisReservations(
   private static final int UNDECIDED = 3;
   private static final int TOO_LATE = 4;
 
+  // The states in the reply of status.lua. Any other number is a fingerprint.
+  private static final long FREE = -1;
+  private static final long OWNED = -2;
+  private static final long OWNED_ALIKE = -3;
+
   /** Limits the memory that receipts need with a very long retry time. */
   private static final Duration LONGEST_RETRY = Duration.ofMinutes(10);
 
   @Override
   public CompletionStage<ReserveReply> reserve(
-      List<LeaseKey> mutexes,
-      ReservationId id,
-      Duration duration,
-      boolean extendsOthers,
-      Duration retryTime) {
+      List<LeaseKey> mutexes, ReservationId id, Duration duration, Mode mode, Duration retryTime) {
     LeaseKey first = mutexes.get(0);
     Duration receipt = receiptTime(retryTime, grants.areAwaited());
     String[] values = {
       count(mutexes),
       first.token(),
-      id.name(),
+      id.keyOf(first).token(),
       millis(duration),
-      extendsOthers ? "1" : "0",
+      mode.name(),
       millis(receipt)
     };
-    return runInTime(Scripts.RESERVE, mutexes, keysOf(mutexes, receipt), values)
+    return runInTime(
+            Scripts.RESERVE, mutexes, keysOf(mutexes, receipt), withIds(mutexes, id, values))
         .thenCompose(answer ->
             switch (answer.get(0).intValue()) {
               case SUCCESS ->
@@ -78,6 +81,62 @@ record RedisReservations(
             });
   }
 
+  /** Only a reservation without a tag needs a second request, which has the ID of each mutex. */
+  @Override
+  public CompletionStage<List<State>> read(List<LeaseKey> mutexes, ReservationId id) {
+    String[] locks = keys.locks(mutexes);
+    String value = id.keyOf(mutexes.get(0)).token();
+    return redis
+        .run(Scripts.RESERVATION_STATUS, locks, value)
+        .thenCompose(answer -> {
+          Status status = Status.of(mutexes, id, answer);
+          return status.mayLackTag()
+              ? redis
+                  .run(Scripts.RESERVATION_STATUS, locks, withIds(mutexes, id, value))
+                  .thenApply(exact -> Status.of(mutexes, id, exact).states())
+              : done(status.states());
+        });
+  }
+
+  /**
+   * The reply of status.lua.
+   *
+   * @param mayLackTag whether a mutex that counts as taken has the fingerprint of the owner's ID
+   */
+  private record Status(List<State> states, boolean mayLackTag) {
+
+    static Status of(List<LeaseKey> mutexes, ReservationId id, List<Long> answer) {
+      Iterator<Long> numbers = answer.iterator();
+      List<State> states = new ArrayList<>(mutexes.size());
+      boolean mayLackTag = false;
+      String value = "";
+      for (LeaseKey mutex : mutexes) {
+        long state = numbers.next();
+        if (state == FREE) {
+          states.add(new State.Free());
+        } else if (state == OWNED || state == OWNED_ALIKE) {
+          Duration remaining = Duration.ofMillis(Math.max(0, numbers.next()));
+          value = state == OWNED ? nextText(numbers) : value;
+          states.add(new State.Owned(withToken(mutex, value), remaining));
+        } else {
+          states.add(new State.Taken());
+          mayLackTag |=
+              state == ReservationId.fingerprintOf(id.name())
+                  || state == ReservationId.fingerprintOf(id.nameFor(mutex.lockName()));
+        }
+      }
+      return new Status(states, mayLackTag);
+    }
+
+    private static String nextText(Iterator<Long> numbers) {
+      StringBuilder text = new StringBuilder();
+      for (long left = numbers.next(); left > 0; left--) {
+        text.append((char) numbers.next().intValue());
+      }
+      return text.toString();
+    }
+  }
+
   @Override
   public CompletionStage<List<Resumed>> resume(
       List<LeaseKey> mutexes, ReservationId id, Duration retryTime) {
@@ -86,26 +145,30 @@ record RedisReservations(
     String[] values = {
       count(mutexes),
       first.token(),
-      id.name(),
+      id.keyOf(first).token(),
       arguments.owner(),
       millis(first.leaseTime()),
       keys.fencingCounterOf(first.lockName()),
       millis(receipt)
     };
     long sentAt = time.nanoTime(); // Taken before the request is sent, as for any acquisition.
-    return runInTime(Scripts.RESUME, mutexes, keysOf(mutexes, receipt), values)
+    return runInTime(
+            Scripts.RESUME, mutexes, keysOf(mutexes, receipt), withIds(mutexes, id, values))
         .thenCompose(answer ->
             answer.get(0) == SUCCESS
-                ? resumed(mutexes, answer.get(3), new AcquireReply.Granted(answer.get(2), sentAt))
+                ? resumed(
+                    mutexes,
+                    answer.subList(3, answer.size()),
+                    new AcquireReply.Granted(answer.get(2), sentAt))
                 : done(List.of()));
   }
 
   private CompletionStage<List<Resumed>> resumed(
-      List<LeaseKey> mutexes, long expiry, AcquireReply.Granted grant) {
-    String token = mutexes.get(0).token() + '.' + expiry;
+      List<LeaseKey> mutexes, List<Long> expiries, AcquireReply.Granted grant) {
     List<LeaseKey> held =
-        mutexes.stream()
-            .map(key -> new LeaseKey(key.lockName(), token, key.leaseTime(), Duration.ZERO))
+        IntStream.range(0, mutexes.size())
+            .mapToObj(
+                i -> withToken(mutexes.get(i), mutexes.get(i).token() + '.' + expiries.get(i)))
             .toList();
     List<AcquireReply.Granted> each = Collections.nCopies(held.size(), grant);
     return grants
@@ -119,7 +182,8 @@ record RedisReservations(
   @Override
   public CompletionStage<Void> putBack(List<LeaseKey> mutexes, ReservationId id) {
     LeaseKey first = mutexes.get(0);
-    String[] values = arguments.mutex(first.lockName(), count(mutexes), first.token(), id.name());
+    String[] values =
+        arguments.mutex(first.lockName(), count(mutexes), first.token(), id.keyOf(first).token());
     return redis
         .run(Scripts.PUT_BACK, keys.acquired(mutexes, null), values)
         .thenAccept(answer -> unanswered.onReply(first));
@@ -217,6 +281,16 @@ record RedisReservations(
         ? locks
         : Stream.concat(Stream.of(locks), Stream.of(keys.receipt(mutexes.get(0))))
             .toArray(String[]::new);
+  }
+
+  /** Appends the owner's ID for each mutex to the arguments of a script. */
+  private static String[] withIds(List<LeaseKey> mutexes, ReservationId id, String... values) {
+    return Stream.concat(Stream.of(values), mutexes.stream().map(key -> id.nameFor(key.lockName())))
+        .toArray(String[]::new);
+  }
+
+  private static LeaseKey withToken(LeaseKey key, String token) {
+    return new LeaseKey(key.lockName(), token, key.leaseTime(), Duration.ZERO);
   }
 
   private static <T> CompletionStage<T> done(T reply) {

@@ -94,6 +94,9 @@ class NoOpLocksTest {
   void reservations_areAlwaysGranted(@Autowired LockClient locks) {
     assertThat(locks.lock("seat").tryReserve("ann", Duration.ofMinutes(1))).isTrue();
 
+    assertThat(locks.lock("seat").tryExtendReservation("bob", Duration.ofMinutes(1))).isTrue();
+    locks.lock("seat").cancelReservation("bob");
+    assertThat(locks.lock("seat").reservationStatus("bob").owned()).containsExactly("seat");
     locks.lock("seat").tryResume("bob").orElseThrow().reserve("bob", Duration.ofMinutes(1));
   }
 
