@@ -49,6 +49,27 @@ public final class ReleaseCheck implements TransactionRecord.Part {
     }
   }
 
+  /**
+   * Reports a call that would cancel reservations. Unlike a release, it can be refused at once.
+   *
+   * @throws IllegalStateException if the application refuses that
+   */
+  public static void reportCancellation(
+      List<String> names, WritingTransaction transaction, Mistakes mistakes) {
+    LockCall call = LockCall.in(transaction);
+    if (call == null) {
+      return;
+    }
+    String problem =
+        ("%s cancels the reservation of lock '%s' before %s commits, so the next owner can read"
+                + " old data and overwrite this update")
+            .formatted(call.site(), names.get(0), call.transaction());
+    String cure =
+        "Call cancelReservation after %s has committed, or let the reservation expire"
+            .formatted(call.owner());
+    mistakes.report(call.finding(KIND, names, problem, cure).refusableIf(transaction.isCertain()));
+  }
+
   private void check(String lockName, Mistakes mistakes) {
     WritingTransaction transaction = WritingTransaction.ofThread(/* isWriterJoining= */ false);
     LockCall call = transaction == null ? null : LockCall.in(transaction);

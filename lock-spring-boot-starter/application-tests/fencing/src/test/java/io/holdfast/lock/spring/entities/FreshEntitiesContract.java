@@ -30,6 +30,7 @@ import jakarta.persistence.Tuple;
 import java.math.BigDecimal;
 import java.sql.Blob;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -402,6 +403,20 @@ abstract class FreshEntitiesContract extends DetachedEntitiesContract {
     });
 
     assertThat(this.<String>stored(wallet -> wallet.note)).isEqualTo("balance 0");
+  }
+
+  @Test
+  void lookup_afterAReservation_isFreshForTheRestOfTheRequest() throws Exception {
+    inRequest(() -> {
+      wallet();
+      meanwhile(wallet -> wallet.balance = 5);
+      assertThat(locks.lock("seat").tryReserve("ann", Duration.ofMinutes(1))).isTrue();
+      locked.run(() -> {}); // The end of another lock changes nothing.
+
+      transaction.executeWithoutResult(status -> wallet().balance++);
+    });
+
+    assertThat(stored(Wallet::balance)).isEqualTo(6);
   }
 
   @Test

@@ -293,10 +293,54 @@ class LocksInCodeTest {
       assertThat(seat.tryReserve("ann", Duration.ofHours(1))).isTrue();
 
       assertThatThrownBy(() -> strict.bank.inTransaction(() -> seat.tryResume("ann").orElseThrow()))
-          .hasMessageContaining("requests lock 'seat' inside");
+          .hasMessageContainingAll(
+              "resumes the reservation of lock 'seat' inside", "before that transaction begins")
+          .hasMessageNotContaining("@DistributedLock");
 
       seat.tryResume("ann").orElseThrow().close();
     }
+  }
+
+  @Test
+  void cancelReservation_beforeTheCommit_isRefused_unlessItsNameIsAccepted() {
+    try (BankApplication strict =
+        new BankApplication(URL, Access.JDBC, "holdfast.lock.accepted-mistakes=file:*")) {
+      var seat = strict.locks.lock("seat");
+      var both = strict.locks.multiLock(List.of("file:1", "seat"));
+      assertThat(both.tryReserve("ann", Duration.ofHours(1))).isTrue();
+
+      for (Runnable cancel :
+          List.<Runnable>of(
+              () -> seat.cancelReservation("ann"), () -> seat.cancelReservationAsync("ann"))) {
+        assertThatThrownBy(() -> strict.bank.inTransaction(cancel))
+            .hasMessageContainingAll(
+                "cancels the reservation of lock 'seat' before", "accepted-mistakes=file:*,seat");
+      }
+      strict.bank.inTransaction(() -> strict.locks.lock("file:1").cancelReservation("ann"));
+
+      assertThat(both.reservationStatus("ann").owned()).containsExactly("seat");
+    }
+  }
+
+  @Test
+  void extension_status_andACancellationAfterTheCommit_areRight() {
+    var seat = locks.lock("seat:sold");
+    assertThat(seat.tryReserve("ann", Duration.ofHours(1))).isTrue();
+
+    commit(() -> {
+      assertThat(seat.tryExtendReservation("ann", Duration.ofHours(1))).isTrue();
+      assertThat(seat.reservationStatus("ann").owned()).hasSize(1);
+      TransactionSynchronizationManager.registerSynchronization(
+          new TransactionSynchronization() {
+            @Override
+            public void afterCommit() {
+              seat.cancelReservation("ann");
+            }
+          });
+    });
+
+    assertThat(places()).isEmpty();
+    assertThat(seat.reservationStatus("ann").owned()).isEmpty();
   }
 
   @Test

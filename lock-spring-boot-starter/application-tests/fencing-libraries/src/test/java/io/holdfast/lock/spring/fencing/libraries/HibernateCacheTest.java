@@ -13,6 +13,7 @@ import jakarta.persistence.Entity;
 import jakarta.persistence.EntityManager;
 import jakarta.persistence.EntityManagerFactory;
 import jakarta.persistence.Id;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.locks.Lock;
@@ -171,6 +172,28 @@ class HibernateCacheTest {
                   }
                 }
               }
+            }));
+  }
+
+  @Test
+  void readOfTheView_afterAReservation_returnsTheUpdateOfAnotherInstance() {
+    application.run(context ->
+        withSharedManager(
+            context,
+            entities -> {
+              Bank bank = context.getBean(Bank.class);
+              var seat = context.getBean(LockClient.class).lock("seat");
+              balance(entities, /* byQuery= */ false);
+              bank.write(7);
+
+              inView(
+                  entities.getEntityManagerFactory(),
+                  () -> {
+                    bank.locked(
+                        () -> assertThat(seat.tryReserve("ann", Duration.ofMinutes(1))).isTrue());
+
+                    assertThat(balance(entities, /* byQuery= */ false)).isEqualTo(7);
+                  });
             }));
   }
 
