@@ -6,9 +6,12 @@ import io.holdfast.lock.DistributedReadWriteLock;
 import io.holdfast.lock.DistributedSemaphore;
 import io.holdfast.lock.Lease;
 import io.holdfast.lock.LockClient;
+import io.holdfast.lock.LockOptions;
 import io.holdfast.lock.LossReason;
+import io.holdfast.lock.ReservationStatus;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 
 /** Code from docs/locks.md: it must compile unchanged. */
 @SuppressWarnings({"UnusedVariable", "try"}) // The samples end where the reader's code continues.
@@ -90,11 +93,47 @@ final class LockCode {
     return isReserved;
   }
 
+  /** The checkout of the manual of commit 1bd4b96a1, which must keep working. */
   static void resume(DistributedLock seats, String bookingId, Bookings bookings) {
     try (Lease lease = seats.tryResume(bookingId).orElseThrow(ReservationEnded::new)) {
       if (!bookings.chargeAndConfirm(bookingId)) { // has its own transaction
         lease.reserve(bookingId, Duration.ofMinutes(5)); // the buyer may try another card
       }
+    }
+  }
+
+  record SeatMap(Set<String> own, Set<String> ofOthers, Duration timeLeft) {}
+
+  static SeatMap seatMap(LockClient locks, List<String> allSeats, String bookingId) {
+    ReservationStatus status = locks.multiLock(allSeats).reservationStatus(bookingId);
+
+    return new SeatMap(status.owned(), status.taken(), status.remaining());
+  }
+
+  static boolean reservePatiently(
+      LockClient locks, List<String> seats, String bookingId, Duration time) {
+    LockOptions patient = LockOptions.builder().retryTime(Duration.ofSeconds(10)).build();
+
+    boolean isReserved = locks.multiLock(seats, patient).tryReserve(bookingId, time);
+    return isReserved;
+  }
+
+  interface ExportQueue {
+    void send(String exportId);
+  }
+
+  interface Exports {
+    void run(String exportId, long fencingToken);
+  }
+
+  static void handOver(Lease lease, String exportId, ExportQueue queue) {
+    lease.reserve(exportId, Duration.ofMinutes(10));
+    queue.send(exportId);
+  }
+
+  static void takeOver(DistributedLock lock, String exportId, Exports exports) {
+    try (Lease lease = lock.tryResume(exportId).orElseThrow()) {
+      exports.run(exportId, lease.fencingToken());
     }
   }
 

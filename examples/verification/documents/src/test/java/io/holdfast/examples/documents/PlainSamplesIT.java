@@ -12,6 +12,7 @@ import io.lettuce.core.RedisClient;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.awaitility.Awaitility;
@@ -61,6 +62,32 @@ class PlainSamplesIT {
     assertThatThrownBy(() -> LockCode.resume(seats, "booking:1", paid -> true))
         .isInstanceOf(LockCode.ReservationEnded.class);
     assertThat(LockCode.reserve(locks, "booking:2")).isTrue();
+  }
+
+  @Test
+  void seatMap_tellsOwnSeatsFromOthers() {
+    assertThat(LockCode.reservePatiently(locks, List.of("box:1"), "booking:3", BUSY)).isTrue();
+    assertThat(LockCode.reservePatiently(locks, List.of("box:2"), "booking:4", BUSY)).isTrue();
+
+    LockCode.SeatMap map = LockCode.seatMap(locks, List.of("box:1", "box:2", "box:3"), "booking:3");
+
+    assertThat(map.own()).containsExactly("box:1");
+    assertThat(map.ofOthers()).containsExactly("box:2");
+    assertThat(map.timeLeft()).isPositive();
+  }
+
+  @Test
+  void handedOverWork_runsWithAGreaterToken() throws InterruptedException {
+    var lock = locks.lock("export");
+    List<Long> tokens = new ArrayList<>();
+
+    try (var lease = lock.acquire()) {
+      tokens.add(lease.fencingToken());
+      LockCode.handOver(
+          lease, "export:1", id -> LockCode.takeOver(lock, id, (_, token) -> tokens.add(token)));
+    }
+
+    assertThat(tokens).hasSize(2).isSorted().doesNotHaveDuplicates();
   }
 
   @Test

@@ -1,26 +1,29 @@
 package io.holdfast.examples.executablejar;
 
-import io.holdfast.lock.DistributedLock;
-import io.holdfast.lock.Lease;
-import io.holdfast.lock.LockClient;
+import io.holdfast.examples.executablejar.Bookings.Payment;
+import io.holdfast.examples.executablejar.PaymentProvider.Card;
 import java.io.BufferedReader;
 import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
+import java.util.Set;
 import org.springframework.boot.ApplicationArguments;
 import org.springframework.boot.ApplicationRunner;
 import org.springframework.context.annotation.Profile;
 import org.springframework.stereotype.Component;
 
 /**
- * Sells seats with reservations. It reads requests from its standard input, and answers in the
- * journal. A request is {@code ID reserve BUYER SEATS TIME} or {@code ID pay BUYER SEATS CARD}.
+ * The controller of the {@link Checkout}. It reads requests from its standard input, and answers in
+ * the journal. A request is an ID and one of these:
  *
- * <p>Only the lock prevents a second sale, so that a test sees its faults: a payment checks
- * nothing, and the journal accepts any sale. A real service also needs a unique key.
+ * <pre>
+ * add BOOKING SEATS TIME   opens the booking for that time, if it is new
+ * drop BOOKING SEATS
+ * pay BOOKING CARD
+ * webhook BOOKING          the provider reports the last payment
+ * answer BOOKING           the provider ends a hanging call
+ * </pre>
  */
 @Component
 @Profile("box-office")
@@ -29,34 +32,28 @@ final class BoxOffice implements ApplicationRunner {
   // The types of its events.
   static final String OPEN = "open";
   static final String ANSWER = "answer";
-  static final String CHARGE_HANGS = "charge hangs";
-
-  /** Its detail is {@code SEAT BUYER}. */
-  static final String SALE = "sale";
-
-  enum Card {
-    GOOD,
-    DECLINED,
-    /** The payment provider never answers. */
-    HANGING
-  }
 
   enum Answer {
-    RESERVED,
+    DONE,
     TAKEN,
-    SOLD,
-    DECLINED,
-    NOT_RESERVED,
+    /** The booking is expired, in a payment or paid. */
+    CLOSED,
+    SEATS_LOST,
+    TIMEOUT,
+    /** The provider has nothing to report. */
+    NOT_CHARGED,
     FAILED
   }
 
-  private static final Duration TIME_FOR_ANOTHER_CARD = Duration.ofMinutes(10);
-
-  private final LockClient locks;
+  private final Checkout checkout;
+  private final Bookings bookings;
+  private final PaymentProvider provider;
   private final Journal journal;
 
-  BoxOffice(LockClient locks, Journal journal) {
-    this.locks = locks;
+  BoxOffice(Checkout checkout, Bookings bookings, PaymentProvider provider, Journal journal) {
+    this.checkout = checkout;
+    this.bookings = bookings;
+    this.provider = provider;
     this.journal = journal;
   }
 
@@ -71,58 +68,42 @@ final class BoxOffice implements ApplicationRunner {
   private void serve(String[] request) {
     Answer answer = Answer.FAILED;
     try {
-      List<String> seats = List.of(request[3].split(",", -1));
-      answer =
-          request[1].equals("reserve")
-              ? reserve(request[2], seats, Duration.parse(request[4]))
-              : pay(request[2], seats, Card.valueOf(request[4]));
+      answer = answerTo(request);
+    } catch (Bookings.Closed _) {
+      answer = Answer.CLOSED;
+    } catch (Bookings.SeatsLost _) {
+      answer = Answer.SEATS_LOST;
+    } catch (PaymentProvider.Timeout _) {
+      answer = Answer.TIMEOUT;
     } finally {
       journal.add(ANSWER, request[0] + " " + answer);
     }
   }
 
-  private Answer reserve(String buyer, List<String> seats, Duration time) {
-    DistributedLock lock = lockOf(seats);
-    if (!lock.tryReserve(buyer, time)) {
-      return Answer.TAKEN;
-    }
-    if (isAnySold(seats)) {
-      lock.tryResume(buyer).ifPresent(Lease::close);
-      return Answer.TAKEN;
-    }
-    return Answer.RESERVED;
-  }
-
-  private boolean isAnySold(List<String> seats) {
-    return journal.events(SALE).stream()
-        .anyMatch(sale -> seats.contains(sale.detail().split(" ", -1)[0]));
-  }
-
-  private Answer pay(String buyer, List<String> seats, Card card) {
-    Optional<Lease> resumed = lockOf(seats).tryResume(buyer);
-    if (resumed.isEmpty()) {
-      return Answer.NOT_RESERVED;
-    }
-    try (Lease lease = resumed.get()) {
-      if (!charge(buyer, card)) {
-        lease.reserve(buyer, TIME_FOR_ANOTHER_CARD);
-        return Answer.DECLINED;
+  private Answer answerTo(String[] request) {
+    String id = request[2];
+    switch (request[1]) {
+      case "add" -> {
+        bookings.open(id, Duration.parse(request[4]));
+        return checkout.add(id, Set.of(request[3].split(",", -1))) ? Answer.DONE : Answer.TAKEN;
       }
-      lease.ensureHeld();
-      seats.forEach(seat -> journal.add(SALE, seat + " " + buyer));
-      return Answer.SOLD;
+      case "webhook" -> {
+        Payment payment = bookings.get(id).lastPayment();
+        Optional<Boolean> result = provider.resultOf(payment.id());
+        result.ifPresent(isPaid -> checkout.settle(payment, isPaid));
+        return result.isPresent() ? Answer.DONE : Answer.NOT_CHARGED;
+      }
+      case "drop" -> checkout.drop(id, Set.of(request[3].split(",", -1)));
+      case "pay" -> pay(id, Card.valueOf(request[3]));
+      case "answer" -> provider.answer(bookings.get(id).lastPayment().id());
+      default -> throw new IllegalArgumentException("Unknown request: " + request[1]);
     }
+    return Answer.DONE;
   }
 
-  private boolean charge(String buyer, Card card) {
-    if (card == Card.HANGING) {
-      journal.add(CHARGE_HANGS, buyer);
-      new CompletableFuture<Void>().join();
-    }
-    return card == Card.GOOD;
-  }
-
-  private DistributedLock lockOf(List<String> seats) {
-    return seats.size() == 1 ? locks.lock(seats.get(0)) : locks.multiLock(seats);
+  private void pay(String id, Card card) {
+    Payment payment = checkout.beginPayment(id);
+    boolean isPaid = provider.charge(payment.id(), card); // after a timeout, the webhook settles
+    checkout.settle(payment, isPaid);
   }
 }
