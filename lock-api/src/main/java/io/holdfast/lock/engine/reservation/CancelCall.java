@@ -28,11 +28,13 @@ public final class CancelCall extends StatusCall {
 
   @Override
   CompletionStage<?> sendRequests() {
-    return super.sendRequests()
-        .thenCompose(done -> {
-          List<LeaseKey> keys = owned.stream().map(State.Owned::key).toList();
-          return Stages.allOf(requests.batchesOf(keys).stream().map(Batch::new).map(this::release));
-        });
+    return super.sendRequests().thenCompose(done -> isStopped() ? DONE : releaseOwned());
+  }
+
+  /** Not for a call that has stopped, because its last reads may have run after its end. */
+  private CompletionStage<Void> releaseOwned() {
+    List<LeaseKey> keys = owned.stream().map(State.Owned::key).toList();
+    return Stages.allOf(requests.batchesOf(keys).stream().map(Batch::new).map(this::release));
   }
 
   /** A release that is not confirmed continues in the background, like that of a lease. */

@@ -452,6 +452,19 @@ class ReservationTest {
   }
 
   @Test
+  void cancelReservation_whoseCallerGivesUpBeforeItsRead_leavesTheNextReservation() {
+    CompletableFuture<Void> reserved = new CompletableFuture<>();
+    faults.inject("read", 0, send -> reserved.thenCompose(done -> send.get()));
+    faulty().lock(NAME).cancelReservationAsync(ANN).toCompletableFuture().cancel(false);
+    reserve();
+
+    reserved.complete(null);
+    fixture.runtime.advance(MOMENT);
+
+    assertThat(fixture.store.isHeld(NAME)).isTrue();
+  }
+
+  @Test
   void tryResume_whoseClientStopsBeforeTheReply_putsTheReservationBack() {
     reserve();
     fixture.backend.inject(Fault.DELAYS_REPLY);
