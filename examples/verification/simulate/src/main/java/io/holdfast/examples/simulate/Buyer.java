@@ -13,7 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiConsumer;
 
-/** The calls of a worker that make and resume reservations. All workers use the same owners. */
+/** The calls of a worker for reservations. All workers use the same owners. */
 final class Buyer {
 
   private static final List<String> OWNERS = List.of("ann", "bob");
@@ -35,17 +35,23 @@ final class Buyer {
     this.random = random;
   }
 
-  /** Reserves or resumes a lock. Half of the calls are for the current reservation, if any. */
+  /** Makes one call. Half of the calls are for the current reservation, if there is one. */
   void call(LockOptions usual, boolean isFixed) {
     Booking any = new Booking(owner(), Want.of(world.schedule().kind(), random));
     Booking booking = judge.holder().filter(current -> random.nextBoolean()).orElse(any);
     Duration retryTime =
         random.nextInt(4) == 0 ? world.schedule().requestTimeout().multipliedBy(2) : Duration.ZERO;
     LockOptions options = usual.toBuilder().retryTime(retryTime).build();
-    if (random.nextBoolean()) {
-      reserve(booking, options);
-      return;
+    switch (random.nextInt(16)) {
+      case 0, 1, 2, 3, 4, 5 -> reserve(booking, options);
+      case 6 -> extend(booking, options);
+      case 7 -> readStatus(booking, options);
+      case 8, 9 -> cancel(booking, options);
+      default -> resumeOnceOrTwice(booking, options, isFixed);
     }
+  }
+
+  private void resumeOnceOrTwice(Booking booking, LockOptions options, boolean isFixed) {
     resume(booking, options, isFixed);
     if (random.nextInt(3) == 0) {
       world
@@ -64,7 +70,61 @@ final class Buyer {
           if (failure == null && isReserved) {
             reserved(booking, start, time);
           } else {
-            refused("has not reserved " + booking, failure);
+            trace("has not reserved " + booking, failure);
+          }
+          worker.callAgain();
+        });
+  }
+
+  private void extend(Booking booking, LockOptions options) {
+    long start = world.timeline().nowNanos();
+    Duration time = reservationTime();
+    world.trace().event(worker.name(), "extends " + booking + ", milliseconds:", time.toMillis());
+    await(
+        lock(booking, options).tryExtendReservationAsync(booking.owner(), time),
+        (isExtended, failure) -> {
+          if (failure == null && isExtended) {
+            reserved(booking, start, time);
+          } else {
+            trace("has not extended " + booking, failure);
+            if (failure == null) {
+              judge.missed(worker.name(), booking, start);
+            }
+          }
+          worker.callAgain();
+        });
+  }
+
+  private void readStatus(Booking booking, LockOptions options) {
+    long start = world.timeline().nowNanos();
+    world.trace().event(worker.name(), "reads the status of " + booking, 0);
+    await(
+        lock(booking, options).reservationStatusAsync(booking.owner()),
+        (status, failure) -> {
+          if (failure != null) {
+            trace("has no status of " + booking, failure);
+          } else if (status.owned().contains(Worker.LOCK)) {
+            judge.found(worker.name(), booking, start);
+          } else {
+            judge.missed(worker.name(), new Booking(booking.owner(), Want.MUTEX), start);
+          }
+          worker.callAgain();
+        });
+  }
+
+  private void cancel(Booking booking, LockOptions options) {
+    ReservationJudge.Cancellation call = judge.cancels(booking.owner());
+    world.trace().event(worker.name(), "cancels " + booking, 0);
+    await(
+        lock(booking, options).cancelReservationAsync(booking.owner()),
+        (done, failure) -> {
+          judge.ended(call);
+          trace("has ended the cancellation of " + booking, failure);
+          if (failure != null) {
+            // The next reservation, which a late request of this call must leave alone.
+            world
+                .client(random.nextInt(Schedule.CLIENTS))
+                .callBeside(other -> other.reserve(booking, options));
           }
           worker.callAgain();
         });
@@ -82,7 +142,7 @@ final class Buyer {
             worker.workWith(lease.get(), booking.want(), isFixed);
             return;
           }
-          refused("has not resumed " + booking, failure);
+          trace("has not resumed " + booking, failure);
           if (failure == null) {
             judge.foundNothing(worker.name(), call);
           }
@@ -106,7 +166,7 @@ final class Buyer {
               if (failure == null) {
                 reserved(booking, start, time);
               } else {
-                refused("has not reserved " + booking, failure);
+                trace("has not reserved " + booking, failure);
               }
               ended.complete(null);
             }));
@@ -126,7 +186,7 @@ final class Buyer {
     judge.reserved(worker.name(), booking, startNanos, time);
   }
 
-  private void refused(String what, Throwable failure) {
+  private void trace(String what, Throwable failure) {
     String why =
         Optional.ofNullable(failure).map(one -> ": " + one.getClass().getSimpleName()).orElse("");
     world.trace().event(worker.name(), what + why, 0);

@@ -59,7 +59,10 @@ record Violation(Invariant invariant, long atNanos, String detail) {
     LOSS_IS_NOTICED_EARLY,
     /** A lease ends within its lease time after a forced release, whatever masters forget. */
     FORCED_RELEASE_LASTS,
-    /** Of the calls that resume a reservation within its time, one gets the lease or fails. */
+    /**
+     * Within its time, the owner finds a reservation. Of the calls that resume it, one succeeds or
+     * fails.
+     */
     RESERVATION_IS_KEPT,
     /** A client holds no Java lock while it sends a request, so that its other threads go on. */
     REQUESTS_HOLD_NO_LOCK,

@@ -33,8 +33,9 @@ class MutantsIT {
   private static final Map<String, Long> KNOWN_SEEDS =
       Map.ofEntries(
           entry("a resume keeps the old value", 1L),
-          entry("a resumed lease counts from its reply", 93L),
-          entry("a failed call frees the reservation that another call has extended", 184L),
+          entry("a resumed lease counts from its reply", 4L),
+          entry("a cancellation compares only the owner", 14L),
+          entry("a failed call frees the reservation that another call has extended", 187L),
           entry("a recall that arrives before the grant is forgotten", 413L),
           entry("a restarted master confirms a lease although it may have voted for another", 486L),
           entry("a late renewal for a shorter time is not expected", 602L),
