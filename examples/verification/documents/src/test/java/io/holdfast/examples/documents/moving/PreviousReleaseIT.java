@@ -7,12 +7,8 @@ import io.holdfast.lock.Lease;
 import io.holdfast.lock.LockClient;
 import io.holdfast.lock.redis.RedisLocks;
 import io.holdfast.server.embedded.InMemoryRedis;
-import java.io.File;
-import java.net.URL;
 import java.net.URLClassLoader;
-import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -50,7 +46,7 @@ class PreviousReleaseIT {
                 .requestTimeout(BUSY)
                 .connectTimeout(BUSY)
                 .connect();
-        URLClassLoader previous = previousRelease()) {
+        URLClassLoader previous = Version.PREVIOUS.newClassLoader()) {
       DistributedLock seats = locks.multiLock(List.of("seat:7a", "seat:7b"));
       assertThat(seats.tryReserve("ann", HOUR)).isTrue();
       Function<String, Long> old = oldWaiter(previous);
@@ -69,14 +65,6 @@ class PreviousReleaseIT {
 
       assertThat(token.get()).isGreaterThan(last.fencingToken());
     }
-  }
-
-  private static URLClassLoader previousRelease() throws Exception {
-    List<URL> urls = new ArrayList<>();
-    for (String entry : Version.PREVIOUS.classPath().split(File.pathSeparator, -1)) {
-      urls.add(Path.of(entry).toUri().toURL());
-    }
-    return new URLClassLoader(urls.toArray(URL[]::new), ClassLoader.getPlatformClassLoader());
   }
 
   @SuppressWarnings("unchecked") // The class is that of OldWaiter.
