@@ -281,6 +281,32 @@ class DefaultWaitLimitTest {
   }
 
   @Test
+  void queue_thatOnlyAnotherLocksBurstHasMadeFull_getsItsOwnTenSecondsLater() {
+    leaseOf(request(HOT));
+    leaseOf(request("other"));
+    List<Acquisition> burst = Stream.generate(() -> request("other")).limit(PLACES).toList();
+    request(HOT);
+    burst.forEach(Acquisition::cancel);
+    runtime.advance(Duration.ofSeconds(20));
+
+    assertThat(requests(100)).noneMatch(Acquisition::isDone);
+  }
+
+  /** With a frozen Redis, their successors count only after a request timeout. */
+  @Test
+  void waitersForTheBackend_thatTimeOutTogether_getNoFurtherTenSeconds() {
+    backend.inject(Fault.FAILS);
+    request("order");
+    IntStream.range(0, LONGEST)
+        .forEach(i -> call("order:" + i, Thread.currentThread(), TEN_SECONDS));
+    runtime.advance(TEN_SECONDS.plus(backend.requestTimeout()).plusSeconds(1));
+
+    IntStream.range(1, LONGEST).forEach(i -> request("later:" + i));
+
+    assertThat(request(HOT).isRefusedByLimit()).isTrue();
+  }
+
+  @Test
   void queue_afterItHasBeenEmpty_acceptsABurstAgain() {
     leaseOf(request(HOT));
     List<Acquisition> earlier = requests(LONGEST);
