@@ -38,8 +38,8 @@ final class DefaultWaitLimitProcessor implements BeanPostProcessor {
   }
 
   /**
-   * Returns false for the mock environment of a test. Compares simple names, because Spring Boot 4
-   * has moved the class.
+   * Returns false for the mock environment of a test. Compares names, because Spring Boot's module
+   * for web servers is optional.
    */
   private boolean hasServletContainer() {
     return ServerThreads.hasName(context, "ServletWebServerApplicationContext");

@@ -493,11 +493,7 @@ class FencingStartTest {
         };
     router.setTargetDataSources(Map.of("one", tenant));
     router.afterPropertiesSet();
-    // Without these defaults, Spring 6.1 opens a connection to find them.
-    LazyConnectionDataSourceProxy lazy = new LazyConnectionDataSourceProxy();
-    lazy.setTargetDataSource(router);
-    lazy.setDefaultAutoCommit(true);
-    lazy.setDefaultTransactionIsolation(Connection.TRANSACTION_READ_COMMITTED);
+    LazyConnectionDataSourceProxy lazy = new LazyConnectionDataSourceProxy(router);
 
     application(Fenced.class)
         .withPropertyValues("holdfast.lock.fencing.initialize-schema=always")
