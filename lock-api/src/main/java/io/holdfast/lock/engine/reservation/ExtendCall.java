@@ -23,7 +23,7 @@ public final class ExtendCall extends ReservationCall {
 
   @Override
   CompletionStage<?> sendRequests() {
-    return inOrder(this::extend);
+    return inOrder(time, this::extend);
   }
 
   private CompletionStage<Void> extend(Batch batch) {

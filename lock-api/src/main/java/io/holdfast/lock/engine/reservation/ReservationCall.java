@@ -16,8 +16,10 @@ import io.holdfast.lock.spi.LeaseKey;
 import io.holdfast.lock.spi.LockEvents;
 import java.time.Duration;
 import java.util.List;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
@@ -151,13 +153,31 @@ public abstract sealed class ReservationCall implements PendingOperation<Outcome
   /**
    * Applies a step to one batch after the other, until the call stops. All clients use the same
    * order, so the first common mutex decides between two calls that overlap.
+   *
+   * <p>The time of the earlier mutexes runs meanwhile. So once the order has taken a tenth of that
+   * time, or the given limit, the remaining batches go together. The first batch always goes alone.
    */
-  final CompletionStage<Void> inOrder(Function<Batch, CompletionStage<Void>> step) {
-    CompletionStage<Void> last = DONE;
-    for (Batch batch : batches) {
-      last = last.thenCompose(done -> isStopped() ? DONE : step.apply(batch));
+  final CompletionStage<Void> inOrder(
+      Duration time, Duration limit, Function<Batch, CompletionStage<Void>> step) {
+    long until = engine.now() + Math.min(time.toNanos() / 10, limit.toNanos());
+    Queue<Batch> rest = new ConcurrentLinkedQueue<>();
+    CompletionStage<Void> last = isStopped() ? DONE : step.apply(batches.getFirst());
+    for (Batch batch : batches.subList(1, batches.size())) {
+      last =
+          last.thenCompose(done -> {
+            if (!isStopped() && engine.now() - until < 0) {
+              return step.apply(batch);
+            }
+            rest.add(batch);
+            return DONE;
+          });
     }
-    return last;
+    return last.thenCompose(done -> isStopped() ? DONE : Stages.allOf(rest.stream().map(step)));
+  }
+
+  /** Limits the order to one request timeout, because a reservation may have little time left. */
+  final CompletionStage<Void> inOrder(Duration time, Function<Batch, CompletionStage<Void>> step) {
+    return inOrder(time, engine.backend.requestTimeout(), step);
   }
 
   /**

@@ -67,7 +67,7 @@ public final class ReserveCall extends ReservationCall {
     if (batches.size() == 1) {
       return reserve(batches.get(0), Mode.CREATE_OR_EXTEND);
     }
-    return inOrder(batch -> reserve(batch, Mode.CREATE))
+    return inOrder(time, batch -> reserve(batch, Mode.CREATE))
         .thenCompose(done ->
             Stages.allOf(notExtended.stream().map(batch -> reserve(batch, Mode.CREATE_OR_EXTEND))));
   }

@@ -14,10 +14,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Queue;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,9 +27,6 @@ public final class ResumeCall extends ReservationCall {
   /** More batches are not sent in order, because their leases run while the others are sent. */
   private static final int MAX_IN_ORDER = 256;
 
-  /** For the same reason, the order is given up after a tenth of the lease time. */
-  private static final int PARTS_OF_LEASE = 10;
-
   private final Map<Batch, List<Resumed>> replies = new ConcurrentHashMap<>();
   private volatile List<LeaseHandle> leases = List.of();
 
@@ -39,23 +34,10 @@ public final class ResumeCall extends ReservationCall {
     super(requests, options, caller, /* isAcquisition= */ true);
   }
 
-  /** The first batch is always sent alone, so it decides between calls for the same mutexes. */
   @Override
   CompletionStage<?> sendRequests() {
-    long orderNanos =
-        batches.size() > MAX_IN_ORDER ? 0 : options.leaseTime().toNanos() / PARTS_OF_LEASE;
-    long inOrderUntil = engine.now() + orderNanos;
-    Queue<Batch> rest = new ConcurrentLinkedQueue<>();
-    return inOrder(
-            batch -> {
-              if (replies.isEmpty() || engine.now() - inOrderUntil < 0) {
-                return resume(batch);
-              }
-              rest.add(batch);
-              return DONE;
-            })
-        .thenCompose(done -> Stages.allOf(rest.stream().map(this::resume)))
-        .thenRun(this::startLeases);
+    Duration limit = batches.size() > MAX_IN_ORDER ? Duration.ZERO : options.leaseTime();
+    return inOrder(options.leaseTime(), limit, this::resume).thenRun(this::startLeases);
   }
 
   private CompletionStage<Void> resume(Batch batch) {

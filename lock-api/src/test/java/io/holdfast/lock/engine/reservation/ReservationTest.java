@@ -290,6 +290,30 @@ class ReservationTest {
     assertThat(call).isCompletedWithValueMatching(Optional::isPresent);
   }
 
+  /** In order, the call would take 18 s, and the names have 4 s left. */
+  @ParameterizedTest
+  @ValueSource(strings = {"create", "extend"})
+  void call_whoseOrderWouldOutlastTheReservations_hasAllNamesAtItsEnd(String kind) {
+    Duration brief = Duration.ofSeconds(4);
+    DistributedLock seats = fixture.client.multiLock(row(300));
+    if (kind.equals("extend")) {
+      assertThat(seats.tryReserve(ANN, brief)).isTrue();
+    }
+    fixture.backend.inject(Fault.DELAYS_REPLY);
+    CompletionStage<Boolean> call =
+        kind.equals("create")
+            ? seats.tryReserveAsync(ANN, brief)
+            : seats.tryExtendReservationAsync(ANN, TIME);
+
+    while (!call.toCompletableFuture().isDone()) {
+      fixture.runtime.advance(Duration.ofMillis(60));
+      fixture.backend.sendDelayedReplies();
+    }
+
+    assertThat(call).isCompletedWithValue(true);
+    assertThat(row(300)).allMatch(fixture.store::isHeld);
+  }
+
   // ---- other holders
 
   @Test
