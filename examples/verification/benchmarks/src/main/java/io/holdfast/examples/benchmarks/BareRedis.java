@@ -6,8 +6,10 @@ import io.lettuce.core.ScanArgs;
 import io.lettuce.core.ScanCursor;
 import io.lettuce.core.ScriptOutputType;
 import io.lettuce.core.api.sync.RedisCommands;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 
 /** The round trips that a feature needs, on Lettuce and without a lock library. */
 final class BareRedis implements AutoCloseable {
@@ -35,6 +37,53 @@ final class BareRedis implements AutoCloseable {
         lines[i] = tostring(redis.pcall('GET', key)) .. ' ' .. redis.call('PTTL', key)
       end
       return lines
+      """;
+
+  // The scripts for reservations. Their arguments are the owner and a time in milliseconds.
+  static final String RESERVE =
+      """
+      for _, key in ipairs(KEYS) do
+        if (redis.call('GET', key) or ARGV[1]) ~= ARGV[1] then return 0 end
+      end
+      for _, key in ipairs(KEYS) do redis.call('SET', key, ARGV[1], 'PX', ARGV[2]) end
+      return #KEYS
+      """;
+  static final String EXTEND =
+      """
+      for _, key in ipairs(KEYS) do
+        if redis.call('GET', key) ~= ARGV[1] then return 0 end
+      end
+      for _, key in ipairs(KEYS) do
+        redis.call('PEXPIRE', key, math.max(ARGV[2], redis.call('PTTL', key)))
+      end
+      return #KEYS
+      """;
+  static final String CANCEL =
+      """
+      local freed = 0
+      for _, key in ipairs(KEYS) do
+        if redis.call('GET', key) == ARGV[1] then freed = freed + redis.call('DEL', key) end
+      end
+      return freed
+      """;
+  static final String RESUME =
+      """
+      for _, key in ipairs(KEYS) do
+        if redis.call('GET', key) ~= ARGV[1] then return 0 end
+      end
+      for _, key in ipairs(KEYS) do redis.call('SET', key, 'token', 'PX', ARGV[2]) end
+      redis.call('INCR', 'benchmark-fence')
+      return #KEYS
+      """;
+
+  /** Returns the time that each of the owner's keys has left, 0 for others, and nil if free. */
+  static final String STATUS =
+      """
+      local states = redis.call('MGET', unpack(KEYS))
+      for i, key in ipairs(KEYS) do
+        states[i] = states[i] and (states[i] == ARGV[1] and redis.call('PTTL', key) or 0)
+      end
+      return states
       """;
 
   private final RedisClient client;
@@ -66,6 +115,17 @@ final class BareRedis implements AutoCloseable {
 
   void releaseAll(String[] keys) {
     redis.evalsha(releaseAll, ScriptOutputType.INTEGER, keys, TOKEN);
+  }
+
+  /** Returns a call of a script for reservations, which tells whether it had all keys. */
+  BooleanSupplier reservations(String script, String[] keys, String owner, Duration time) {
+    String digest = redis.scriptLoad(script);
+    String millis = Long.toString(time.toMillis());
+    return script.equals(STATUS)
+        ? () -> !redis.<List<?>>evalsha(digest, ScriptOutputType.MULTI, keys, owner).contains(null)
+        : () ->
+            redis.<Long>evalsha(digest, ScriptOutputType.INTEGER, keys, owner, millis)
+                == keys.length;
   }
 
   /** Finds the keys that contain the text, and reads their values and expiry times. */

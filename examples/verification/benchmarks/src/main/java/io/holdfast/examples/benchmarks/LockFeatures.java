@@ -5,16 +5,12 @@ import io.holdfast.lock.Lease;
 import io.holdfast.lock.LockClient;
 import io.holdfast.lock.kotlin.LocksKt;
 import io.holdfast.lock.reactive.ReactiveLease;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Lock;
-import java.util.function.BooleanSupplier;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import kotlin.Unit;
@@ -25,23 +21,17 @@ import org.redisson.api.RPermitExpirableSemaphore;
 import org.redisson.api.RedissonClient;
 import reactor.core.publisher.Mono;
 
-/**
- * Mutexes, read-write locks, permits and multi-locks: one acquisition and its release.
- * Reservations: one call.
- */
+/** Mutexes, read-write locks, permits and multi-locks: one acquisition and its release. */
 final class LockFeatures {
 
   static final String BLOCKING = "blocking";
+  static final String STAGE = "`CompletionStage`";
 
-  private static final String STAGE = "`CompletionStage`";
   private static final String REDISSON = Contender.REDISSON.name();
   private static final String REGISTRY = "Spring Integration adapter";
   private static final int THREADS = 32;
   private static final int CLIENTS = 4;
   private static final int OTHER_HOLDERS = 1_000;
-  private static final String RESERVED_MUTEX = "benchmark-reserved";
-  private static final String OWNER = "booking";
-  private static final Duration RESERVED_FOR = Duration.ofMinutes(1);
 
   /** Beyond this, Redisson's multi-lock takes seconds. */
   private static final int FEW_KEYS = 200;
@@ -72,8 +62,7 @@ final class LockFeatures {
       String title = "multi-lock, " + Feature.count(keys, "keys");
       all.add(new Feature(title, sites, (site, lineup) -> multiLock(site, lineup, keys)));
     }
-    all.add(new Feature("reservation, reserving a free mutex", sites, LockFeatures::reserving));
-    all.add(new Feature("reservation, resuming a mutex", sites, LockFeatures::resuming));
+    all.addAll(ReservationFeatures.all(sites));
     return all;
   }
 
@@ -232,64 +221,6 @@ final class LockFeatures {
             .map(lease -> lease.releaseAsync().toCompletableFuture())
             .toList()
             .forEach(CompletableFuture::join));
-  }
-
-  // ---- reservations
-
-  private static void reserving(Site site, Lineup lineup) throws Exception {
-    DistributedLock lock = site.locks().lock(RESERVED_MUTEX);
-    BareRedis bare = site.bare();
-    lineup.ours(BLOCKING, timeReserving(lock, () -> lock.tryReserve(OWNER, RESERVED_FOR)));
-    lineup.ours(
-        STAGE,
-        timeReserving(
-            lock, () -> lock.tryReserveAsync(OWNER, RESERVED_FOR).toCompletableFuture().join()));
-    lineup.baseline("1 round trip", Lineup.median(() -> bare.roundTrips(1)));
-  }
-
-  private static void resuming(Site site, Lineup lineup) throws Exception {
-    DistributedLock lock = site.locks().lock(RESERVED_MUTEX);
-    BareRedis bare = site.bare();
-    lineup.ours(BLOCKING, timeResuming(lock, () -> lock.tryResume(OWNER)));
-    lineup.ours(
-        STAGE, timeResuming(lock, () -> lock.tryResumeAsync(OWNER).toCompletableFuture().join()));
-    lineup.baseline("1 round trip", Lineup.median(() -> bare.roundTrips(1)));
-  }
-
-  /** Times only the call, and then frees the mutex for the next call. */
-  private static Lineup.Timing timeReserving(DistributedLock lock, BooleanSupplier reserve) {
-    return time ->
-        Median.micros(
-            time,
-            () -> {
-              long start = System.nanoTime();
-              boolean isReserved = reserve.getAsBoolean();
-              long nanos = System.nanoTime() - start;
-              Feature.require(isReserved, "a free mutex was not reserved");
-              close(lock.tryResume(OWNER));
-              return nanos;
-            });
-  }
-
-  /** Times only the call, without the reservation before it and the release after it. */
-  private static Lineup.Timing timeResuming(
-      DistributedLock lock, Supplier<Optional<Lease>> resume) {
-    return time ->
-        Median.micros(
-            time,
-            () -> {
-              Feature.require(
-                  lock.tryReserve(OWNER, RESERVED_FOR), "a free mutex was not reserved");
-              long start = System.nanoTime();
-              Optional<Lease> lease = resume.get();
-              long nanos = System.nanoTime() - start;
-              close(lease);
-              return nanos;
-            });
-  }
-
-  private static void close(Optional<Lease> resumed) {
-    resumed.orElseThrow(() -> new BenchmarkException("a reservation was not resumed")).close();
   }
 
   // ---- multi-locks

@@ -39,7 +39,7 @@ class FeaturesIT {
             "| list, 100 locks | endpoint |",
             "| mutex, free | ShedLock adapter | ShedLock |",
             "| multi-lock, 20 keys | Kotlin | Redisson |",
-            "| reservation, resuming a mutex | `CompletionStage` | 1 round trip |",
+            "| reservation, resuming 1 name | `CompletionStage` | one script |",
             "| job, with a delay of 1 ms | annotation | ShedLock |")
         .doesNotContain("latch");
   }
