@@ -21,7 +21,6 @@ final class ReservationFeatures {
   private static final String OWNER = "booking";
   private static final String SCRIPT = "one script";
   private static final Duration TIME = Duration.ofMinutes(10);
-  private static final Runnable NOTHING = () -> {};
 
   private final DistributedLock lock;
   private final String[] keys;
@@ -36,7 +35,7 @@ final class ReservationFeatures {
     this.lineup = lineup;
     lineup.closing(this::cancel);
     lineup.closing(() -> bare.releaseAll(keys));
-    lineup.closing(script(BareRedis.CANCEL, OWNER)::getAsBoolean);
+    lineup.closing(ignoringResult(script(BareRedis.CANCEL, OWNER))::run);
   }
 
   static List<Feature> all(List<Site> sites) {
@@ -64,14 +63,14 @@ final class ReservationFeatures {
     BooleanSupplier cancel = script(BareRedis.CANCEL, OWNER);
     lineup.ours(BLOCKING, timing(this::cancel, () -> lock.tryReserve(OWNER, TIME)));
     lineup.ours(STAGE, timing(this::cancel, () -> join(lock.tryReserveAsync(OWNER, TIME))));
-    lineup.baseline(SCRIPT, timing(cancel::getAsBoolean, script(BareRedis.RESERVE, OWNER)));
+    lineup.baseline(SCRIPT, timing(ignoringResult(cancel), script(BareRedis.RESERVE, OWNER)));
   }
 
   private void extending() {
     reserveOnBothSides();
-    lineup.ours(BLOCKING, timing(NOTHING, () -> lock.tryExtendReservation(OWNER, TIME)));
-    lineup.ours(STAGE, timing(NOTHING, () -> join(lock.tryExtendReservationAsync(OWNER, TIME))));
-    lineup.baseline(SCRIPT, timing(NOTHING, script(BareRedis.EXTEND, OWNER)));
+    lineup.ours(BLOCKING, timing(() -> lock.tryExtendReservation(OWNER, TIME)));
+    lineup.ours(STAGE, timing(() -> join(lock.tryExtendReservationAsync(OWNER, TIME))));
+    lineup.baseline(SCRIPT, timing(script(BareRedis.EXTEND, OWNER)));
   }
 
   private void cancelling() {
@@ -79,7 +78,7 @@ final class ReservationFeatures {
     lineup.ours(BLOCKING, timing(this::reserve, always(this::cancel)));
     lineup.ours(
         STAGE, timing(this::reserve, always(() -> join(lock.cancelReservationAsync(OWNER)))));
-    lineup.baseline(SCRIPT, timing(reserve::getAsBoolean, script(BareRedis.CANCEL, OWNER)));
+    lineup.baseline(SCRIPT, timing(ignoringResult(reserve), script(BareRedis.CANCEL, OWNER)));
   }
 
   /** A seat map, in which another owner has all names. */
@@ -87,14 +86,11 @@ final class ReservationFeatures {
     reserveOnBothSides();
     String visitor = "visitor";
     lineup.ours(
-        BLOCKING,
-        timing(NOTHING, () -> lock.reservationStatus(visitor).taken().size() == keys.length));
+        BLOCKING, timing(() -> lock.reservationStatus(visitor).taken().size() == keys.length));
     lineup.ours(
         STAGE,
-        timing(
-            NOTHING,
-            () -> join(lock.reservationStatusAsync(visitor)).taken().size() == keys.length));
-    lineup.baseline(SCRIPT, timing(NOTHING, script(BareRedis.STATUS, visitor)));
+        timing(() -> join(lock.reservationStatusAsync(visitor)).taken().size() == keys.length));
+    lineup.baseline(SCRIPT, timing(script(BareRedis.STATUS, visitor)));
   }
 
   private void resuming() {
@@ -124,6 +120,10 @@ final class ReservationFeatures {
                   .close();
               return nanos;
             });
+  }
+
+  private static Lineup.Timing timing(BooleanSupplier call) {
+    return timing(() -> {}, call);
   }
 
   /** Times only the call, which has to return true. */
@@ -162,6 +162,12 @@ final class ReservationFeatures {
     return () -> {
       call.run();
       return true;
+    };
+  }
+
+  private static Runnable ignoringResult(BooleanSupplier call) {
+    return () -> {
+      var _ = call.getAsBoolean();
     };
   }
 
