@@ -23,7 +23,7 @@ public final class ReservationId {
 
   private static final String PREFIX = "reservation:";
   private static final int DIGEST_BYTES = 16;
-  private static final int FINGERPRINT_DIGITS = 12;
+  private static final int MARK_DIGITS = 12;
   private static final Pattern NAME = Pattern.compile(PREFIX + "[0-9a-f]{32}");
 
   // Together 22 characters, because lists take any other token for that of another program.
@@ -95,19 +95,16 @@ public final class ReservationId {
     return NAME.matcher(holder).matches();
   }
 
-  /** Returns the last 48 bits of the digest in a name. A number of Lua holds them exactly. */
-  public static long fingerprintOf(String name) {
-    return HexFormat.fromHexDigitsToLong(name, name.length() - FINGERPRINT_DIGITS, name.length());
-  }
-
   /**
    * Returns the key for an acquisition that only frees a mutex for this owner, so that the owner's
    * other calls do not take it for a rival. Its token is {@code <token>.<mark>}. The mark is a zero
-   * and a fingerprint as a decimal number, because lists take a token with other characters after
-   * the dot for that of another program.
+   * and the last 48 bits of {@link #nameFor} as a decimal number, because lists take a token with
+   * other characters after the dot for that of another program.
    */
   public LeaseKey marked(LeaseKey key) {
-    long mark = fingerprintOf(nameFor(key.lockName()));
+    String single = nameFor(key.lockName());
+    long mark =
+        HexFormat.fromHexDigitsToLong(single, single.length() - MARK_DIGITS, single.length());
     return new LeaseKey(
         key.lockName(),
         key.kind(),

@@ -221,7 +221,7 @@ public abstract class ReservationFaultsContract extends ContractKit {
     assertResumable(BOB);
   }
 
-  /** Only a call with a retry time sends a request to resume twice. */
+  /** An extension replaces the token, so only the receipt of a retried resume shows its repeat. */
   @Test
   void repeatedRequests_ofAnEarlierLease_doNotTouchTheNextReservation() {
     List<Supplier<CompletionStage<?>>> sent = record("resume", "convert");

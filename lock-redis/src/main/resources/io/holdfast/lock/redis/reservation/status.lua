@@ -7,7 +7,7 @@
 --   singleId...  see reserve.lua. Without these, the script finds only the reservations that have the owner's tag
 -- Returns for each lock one of
 --   FREE
---   a fingerprint of its id, which is not negative, if it is not the owner's: see ReservationId.fingerprintOf
+--   the last six bytes of its value as one number, if it is not the owner's
 --   OWNED, the ms left, the length of its value, and each byte of that value
 --   OWNED_ALIKE and the ms left, if it has the same value as the owner's previous lock
 
@@ -44,21 +44,25 @@ end
 
 local holders = #KEYS > 1 and readTogether() or readOneByOne()
 local ownToken, id = reservationOf(value)
-local tag, hasIds, find, sub = tagOf(ownToken), #singleIds > 0, string.find, string.sub
-local reply, size, previous = {}, 0, nil
+local tag, hasIds, find, byte = tagOf(ownToken), #singleIds > 0, string.find, string.byte
+local reply, size, previous, lastOther, lastEnd = {}, 0, nil, nil, nil
 for i = 1, #KEYS do
   local holder = holders[i]
   if not holder then
     reply[size + 1], size = FREE, size + 1
   elseif holder == previous then
     reply[size + 1], reply[size + 2], size = OWNED_ALIKE, redis.call('PTTL', KEYS[i]), size + 2
+  elseif holder == lastOther and not hasIds then
+    reply[size + 1], size = lastEnd, size + 1
   elseif (hasIds or find(holder, tag, 1, true)) and isOwned(holder, tag, id, singleIds[i]) then
     for _, number in ipairs({OWNED, redis.call('PTTL', KEYS[i]), #holder, string.byte(holder, 1, -1)}) do
       reply[size + 1], size = number, size + 1
     end
     previous = holder
   else
-    reply[size + 1], size = (tonumber(sub(holder, -12), 16) or 0) % 2 ^ 48, size + 1
+    local a, b, c, d, e, f = byte(holder, -6, -1) -- A substring would cost an allocation.
+    lastOther, lastEnd = holder, f and ((((a * 256 + b) * 256 + c) * 256 + d) * 256 + e) * 256 + f or 0
+    reply[size + 1], size = lastEnd, size + 1
   end
 end
 return reply

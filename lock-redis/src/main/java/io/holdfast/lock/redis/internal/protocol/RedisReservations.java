@@ -48,7 +48,7 @@ record RedisReservations(
   private static final int UNDECIDED = 3;
   private static final int TOO_LATE = 4;
 
-  // The states in the reply of status.lua. Any other number is a fingerprint.
+  // The states in the reply of status.lua. Any other number is the end of a value.
   private static final long FREE = -1;
   private static final long OWNED = -2;
   private static final long OWNED_ALIKE = -3;
@@ -101,7 +101,7 @@ record RedisReservations(
   /**
    * The reply of status.lua.
    *
-   * @param mayLackTag whether a mutex that counts as taken has the fingerprint of the owner's ID
+   * @param mayLackTag whether a mutex that counts as taken ends like an ID of the owner
    */
   private record Status(List<State> states, boolean mayLackTag) {
 
@@ -120,12 +120,18 @@ record RedisReservations(
           states.add(new State.Owned(withToken(mutex, value), remaining));
         } else {
           states.add(new State.Taken());
-          mayLackTag |=
-              state == ReservationId.fingerprintOf(id.name())
-                  || state == ReservationId.fingerprintOf(id.nameFor(mutex.lockName()));
+          mayLackTag |= state == endOf(id.name()) || state == endOf(id.nameFor(mutex.lockName()));
         }
       }
       return new Status(states, mayLackTag);
+    }
+
+    /** Returns the last six characters of an ID as one number. */
+    private static long endOf(String name) {
+      return name.chars()
+          .skip(name.length() - 6L)
+          .asLongStream()
+          .reduce(0, (end, next) -> end * 256 + next);
     }
 
     private static String nextText(Iterator<Long> numbers) {
