@@ -107,10 +107,10 @@ record MemoryReservations(MemoryBackend backend, MemoryBackend.Store store)
   @Override
   public CompletionStage<List<Resumed>> resume(
       List<LeaseKey> keys, ReservationId id, Duration retryTime) {
-    return backend.runAndNotify(callbacks -> resumeNow(keys.get(0), id));
+    return backend.runAndNotify(callbacks -> resumeNow(keys.get(0), id, retryTime));
   }
 
-  private List<Resumed> resumeNow(LeaseKey key, ReservationId id) {
+  private List<Resumed> resumeNow(LeaseKey key, ReservationId id, Duration retryTime) {
     Grant present = grantOf(key);
     if (present == null) {
       return List.of();
@@ -118,10 +118,15 @@ record MemoryReservations(MemoryBackend backend, MemoryBackend.Store store)
     LeaseKey resumed;
     if (isResumed(present, key)) {
       resumed = present.key();
-    } else if (isOwned(present, id) && !present.key().equals(id.keyOf(key))) {
+    } else if (isOwned(present, id)
+        && !present.key().equals(id.keyOf(key))
+        && !store.receipts.contains(key)) {
       resumed = withToken(key, key.token() + '.' + Long.toUnsignedString(present.endsAt()));
     } else {
       return List.of();
+    }
+    if (!retryTime.isZero()) {
+      store.receipts.add(key);
     }
     List<Resumed> reply = List.of(new Resumed(resumed, store.grant(resumed, key.leaseTime())));
     store.live(LockId.of(key)).removeIf(grant -> !grant.key().equals(resumed));
