@@ -393,11 +393,11 @@ public final class MultiAcquisition implements PendingOperation<Outcome> {
     }
   }
 
+  /** Forgets the leases last, so that {@link #fail} still finds them if a release throws. */
   private void releaseAll() {
-    List<LeaseHandle> parts = handles();
+    LeaseHandle.discard(locks.engine, handles());
     Arrays.fill(acquired, null);
     missing = 0;
-    LeaseHandle.discard(locks.engine, parts);
   }
 
   @Override
