@@ -25,7 +25,7 @@ class ComparisonTest {
             .orElseThrow();
 
     assertThat(worst).startsWith("mutex, free", "Kotlin");
-    assertThat(README.text()).contains("worst ratio to another library is " + worst.get(4));
+    assertThat(README.text()).contains("it takes %s times as long as".formatted(worst.get(4)));
   }
 
   @Test

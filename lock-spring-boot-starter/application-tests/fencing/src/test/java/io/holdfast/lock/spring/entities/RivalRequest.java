@@ -75,8 +75,8 @@ final class RivalRequest {
     this.application = application;
     this.entities = application.entities;
     Random random = new Random(seed * 0x9E3779B97F4A7C15L);
-    this.way = Way.values()[random.nextInt(Way.values().length)];
-    this.place = Place.values()[Math.max(0, random.nextInt(8) - 5)];
+    this.way = List.of(Way.values()).get(random.nextInt(Way.values().length));
+    this.place = List.of(Place.values()).get(Math.max(0, random.nextInt(8) - 5));
     List<Step> early = new ArrayList<>(reads());
     early.addAll(readOnlyLoads());
     List<Step> locked = new ArrayList<>(reads());
