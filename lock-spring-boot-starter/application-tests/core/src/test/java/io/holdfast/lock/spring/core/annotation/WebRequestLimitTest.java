@@ -230,13 +230,13 @@ class WebRequestLimitTest extends LockFixture {
     return locks.lock(name).acquireAsync().toCompletableFuture().join();
   }
 
-  /** Starts the same number of calls before and after the lock has been stuck for ten seconds. */
+  /** Starts calls before and after the lock has been stuck for ten seconds. */
   private <T> List<CompletableFuture<T>> callsBesideAStuckHolder(
-      int half, Supplier<CompletableFuture<T>> call) {
+      int before, int after, Supplier<CompletableFuture<T>> call) {
     Lease stuck = holdCoupon();
-    List<CompletableFuture<T>> calls = new ArrayList<>(enqueue(half, call));
+    List<CompletableFuture<T>> calls = new ArrayList<>(enqueue(before, call));
     time.advance(TEN_SECONDS);
-    calls.addAll(enqueue(half, call));
+    calls.addAll(enqueue(after, call));
     stuck.release();
     return calls;
   }
@@ -303,7 +303,7 @@ class WebRequestLimitTest extends LockFixture {
     threads = Executors.newFixedThreadPool(40);
     startInVirtualTime(context -> useExecutor(context, threads), TWENTY_THREADS);
 
-    assertThat(callsBesideAStuckHolder(15, () -> get("/coupon")))
+    assertThat(callsBesideAStuckHolder(27, 3, () -> get("/coupon")))
         .map(CompletableFuture::join)
         .filteredOn("redeemed"::equals)
         .hasSize(27);
@@ -354,7 +354,7 @@ class WebRequestLimitTest extends LockFixture {
     startInVirtualTime(
         client -> isWrapped ? wrapped(client) : client, context -> {}, TWENTY_THREADS);
 
-    assertThat(callsBesideAStuckHolder(9, () -> get("/coupon")))
+    assertThat(callsBesideAStuckHolder(LONGEST_QUEUE, 4, () -> get("/coupon")))
         .map(CompletableFuture::join)
         .filteredOn("redeemed"::equals)
         .hasSize(LONGEST_QUEUE);
@@ -380,7 +380,7 @@ class WebRequestLimitTest extends LockFixture {
 
     assertThat(
             callsBesideAStuckHolder(
-                500, () -> CompletableFuture.supplyAsync(coupons::redeem, threads)))
+                500, 500, () -> CompletableFuture.supplyAsync(coupons::redeem, threads)))
         .map(CompletableFuture::join)
         .containsOnly("redeemed");
   }
