@@ -20,12 +20,10 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
  * The lock contract on a cluster where slots with locks move to other masters and replicas are
- * promoted, all the time. Clients with a retry time must not notice. Only a release can stay
- * unconfirmed, because it is repeated in the background: see {@link MovingSlotIT}.
+ * promoted, all the time. Clients with a retry time must not notice.
  */
 @DisplayName("[embedded] Cluster that is being changed")
 @Tag("failover")
@@ -36,10 +34,6 @@ class ChangingClusterContractIT extends RedisContract {
   private static ClusterTopology cluster;
   private static Disruptions disruptions;
   private static int promotions;
-
-  @RegisterExtension
-  static final ToleratedFailures TOLERATED_FAILURES =
-      ToleratedFailures.ofUnconfirmedReleases(() -> disruptions.phase());
 
   @BeforeAll
   static void start() {
@@ -56,7 +50,6 @@ class ChangingClusterContractIT extends RedisContract {
     cluster.close();
     assertThat(disruptions.events()).isGreaterThan(50); // More than one a second.
     assertThat(promotions).isGreaterThan(10);
-    TOLERATED_FAILURES.assertFewWereTolerated();
   }
 
   private static InMemoryRedis anyMaster() {
@@ -84,8 +77,7 @@ class ChangingClusterContractIT extends RedisContract {
   /** Adds a retry time to all locks, because a single attempt fails if its slot is being moved. */
   @Override
   public LockClient newClient() {
-    LockClient client =
-        builderOfCluster(cluster.uris()).meterRegistry(TOLERATED_FAILURES.ofNewClient()).connect();
+    LockClient client = clientOfCluster(cluster.uris());
     InvocationHandler retrying =
         (proxy, method, arguments) -> {
           try {

@@ -58,7 +58,7 @@ abstract class FailingMastersContract extends KindsContractTest {
 
   @RegisterExtension
   static final ToleratedFailures TOLERATED_FAILURES =
-      ToleratedFailures.ofFailingMasters(() -> disruptions.phase());
+      new ToleratedFailures(() -> disruptions.phase());
 
   static void begin(Disruptions.Event... inTurn) {
     disruptions =

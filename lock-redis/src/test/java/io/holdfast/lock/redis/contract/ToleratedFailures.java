@@ -56,28 +56,17 @@ final class ToleratedFailures
   private static final ThreadLocal<TestRun> CURRENT = new InheritableThreadLocal<>();
 
   private final IntSupplier phase;
-  private final boolean mastersFail;
   private final Map<String, TestRun> running = new ConcurrentHashMap<>();
   private final AtomicInteger tests = new AtomicInteger();
   private final AtomicInteger tolerated = new AtomicInteger();
 
-  private ToleratedFailures(IntSupplier phase, boolean mastersFail) {
-    this.phase = phase;
-    this.mastersFail = mastersFail;
-  }
-
   /**
-   * Returns the extension for tests during which masters fail.
+   * Creates the extension for tests with disruptions.
    *
    * @param phase changes whenever an event begins or ends, and is odd during an event
    */
-  static ToleratedFailures ofFailingMasters(IntSupplier phase) {
-    return new ToleratedFailures(phase, true);
-  }
-
-  /** Like {@link #ofFailingMasters}, but only an unconfirmed release excuses a failed test. */
-  static ToleratedFailures ofUnconfirmedReleases(IntSupplier phase) {
-    return new ToleratedFailures(phase, false);
+  ToleratedFailures(IntSupplier phase) {
+    this.phase = phase;
   }
 
   /** Returns the meter registry for a new client of the current test. */
@@ -118,15 +107,14 @@ final class ToleratedFailures
     List<String> reported =
         test.clients().stream()
             .flatMap(one -> one.getMeters().stream())
-            .filter(this::indicatesFailure)
+            .filter(ToleratedFailures::indicatesFailure)
             .map(meter -> meter.getId().toString())
             .toList();
     boolean mayBeUndone =
         isAnnotated(context.getTestMethod(), UndoneByFailover.class)
             || isAnnotated(context.getTestClass(), UndoneByFailover.class);
-    boolean isExcused =
-        !reported.isEmpty() || (mastersFail && (isReportedFailure(failure) || mayBeUndone));
-    if (!wasDisrupted(test) || !isExcused) {
+    if (!wasDisrupted(test)
+        || (reported.isEmpty() && !isReportedFailure(failure) && !mayBeUndone)) {
       throw failure;
     }
     LOG.warn("{} is tolerated: {}; {}", context.getDisplayName(), failure, reported);
@@ -143,9 +131,8 @@ final class ToleratedFailures
     assertThat(failed).as("tolerated failures in %s tests", all).isLessThanOrEqualTo(1 + all / 5);
   }
 
-  private boolean indicatesFailure(Meter meter) {
-    Set<String> tags = mastersFail ? FAILURE_TAGS : Set.of("unconfirmed");
-    return meter.getId().getTags().stream().anyMatch(tag -> tags.contains(tag.getValue()))
+  private static boolean indicatesFailure(Meter meter) {
+    return meter.getId().getTags().stream().anyMatch(tag -> FAILURE_TAGS.contains(tag.getValue()))
         && StreamSupport.stream(meter.measure().spliterator(), false)
                 .mapToDouble(Measurement::getValue)
                 .sum()
