@@ -7,18 +7,22 @@ import io.holdfast.lock.LockOptions
 import io.holdfast.lock.LockTimeoutException
 import io.holdfast.lock.LockUnavailableException
 import io.holdfast.lock.ReleaseResult
+import io.holdfast.lock.engine.locks.DirectStages
 import java.util.concurrent.CompletionStage
 import kotlin.contracts.ExperimentalContracts
 import kotlin.contracts.InvocationKind
 import kotlin.contracts.contract
+import kotlin.coroutines.ContinuationInterceptor
 import kotlin.jvm.optionals.getOrNull
 import kotlin.time.Duration
 import kotlin.time.toJavaDuration
 import kotlinx.coroutines.CancellationException
 import kotlinx.coroutines.CoroutineScope
+import kotlinx.coroutines.Dispatchers
 import kotlinx.coroutines.Job
 import kotlinx.coroutines.NonCancellable
 import kotlinx.coroutines.coroutineScope
+import kotlinx.coroutines.currentCoroutineContext
 import kotlinx.coroutines.flow.Flow
 import kotlinx.coroutines.flow.emitAll
 import kotlinx.coroutines.flow.flow
@@ -48,12 +52,13 @@ public suspend fun <T> DistributedLock.withLock(block: suspend CoroutineScope.(L
     val lease =
         if (Holders.include(this)) {
             // A read lock or a permit may be available a second time, but must not be waited for.
-            tryAcquireAsync(java.time.Duration.ZERO).awaitLease { it.getOrNull() }
+            tryAcquireLease(java.time.Duration.ZERO)
                 ?: throw IllegalStateException(
                     "Lock '${name()}' is already held by this coroutine or one that has started it," +
                         " so it would wait for itself. Pass the lease on instead.")
         } else {
-            acquireAsync().awaitLease { it }!!
+            (if (alwaysDispatches()) DirectStages.acquire(this) else acquireAsync())
+                .awaitLease { it }!!
         }
     return hold(lease, block)
 }
@@ -75,7 +80,7 @@ public suspend fun <T> DistributedLock.withLockOrNull(
     contract { callsInPlace(block, InvocationKind.AT_MOST_ONCE) }
     val requested = LockOptions.requireWaitTime(waitTime.toJavaDuration())
     val wait = if (Holders.include(this)) java.time.Duration.ZERO else requested
-    val lease = tryAcquireAsync(wait).awaitLease { it.getOrNull() }
+    val lease = tryAcquireLease(wait)
     return if (lease == null) null else hold(lease, block)
 }
 
@@ -87,6 +92,22 @@ public fun <T> Flow<T>.withLock(lock: DistributedLock): Flow<T> {
     val values = this
     return flow { lock.withLock { emitAll(values) } }
 }
+
+/**
+ * Returns whether this coroutine's dispatcher moves it to a thread of its own, so that a reply can
+ * resume it without a callback thread in between. Any other dispatcher might run it on the I/O
+ * thread, as `Dispatchers.Unconfined` and an executor with `CallerRunsPolicy` do.
+ */
+private suspend fun alwaysDispatches(): Boolean {
+    val dispatcher = currentCoroutineContext()[ContinuationInterceptor]
+    return dispatcher === Dispatchers.Default ||
+        dispatcher === Dispatchers.IO ||
+        dispatcher?.javaClass?.name == "kotlinx.coroutines.BlockingEventLoop" // Of runBlocking.
+}
+
+private suspend fun DistributedLock.tryAcquireLease(waitTime: java.time.Duration): Lease? =
+    (if (alwaysDispatches()) DirectStages.tryAcquire(this, waitTime) else tryAcquireAsync(waitTime))
+        .awaitLease { it.getOrNull() }
 
 /** Awaits an acquisition, and releases the lease if the caller was cancelled when it was granted. */
 private suspend fun <A> CompletionStage<A>.awaitLease(leaseOf: (A) -> Lease?): Lease? {
@@ -102,7 +123,10 @@ private suspend fun <A> CompletionStage<A>.awaitLease(leaseOf: (A) -> Lease?): L
 }
 
 private suspend fun Lease.releaseAndAwait(): ReleaseResult =
-    withContext(NonCancellable) { releaseAsync().await() }
+    withContext(NonCancellable) {
+        val lease = this@releaseAndAwait
+        (if (alwaysDispatches()) DirectStages.release(lease) else releaseAsync()).await()
+    }
 
 private suspend fun <T> DistributedLock.hold(
     lease: Lease,

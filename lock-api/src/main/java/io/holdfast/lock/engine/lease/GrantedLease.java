@@ -1,7 +1,9 @@
 package io.holdfast.lock.engine.lease;
 
 import io.holdfast.lock.Lease;
+import io.holdfast.lock.ReleaseResult;
 import java.time.Duration;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
 /** The lease of one lock or of a multi-lock, as an acquisition returns it. */
@@ -12,6 +14,9 @@ public interface GrantedLease extends Lease {
 
   /** Releases a lease that no caller will get, without waiting for the reply. */
   void releaseQuietly();
+
+  /** Begins the release that the holder has asked for. Its stage may complete on an I/O thread. */
+  CompletionStage<ReleaseResult> beginReleaseByHolder();
 
   /**
    * Lets the backend keep the lock for at least this time from now, if the application stops before

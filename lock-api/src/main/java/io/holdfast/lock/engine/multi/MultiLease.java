@@ -210,7 +210,8 @@ public final class MultiLease implements GrantedLease {
     return all;
   }
 
-  private CompletionStage<ReleaseResult> beginRelease() {
+  @Override
+  public CompletionStage<ReleaseResult> beginReleaseByHolder() {
     try (Cleanup.Releases releases = engine.cleanup.releases(parts.size())) {
       return releaseAll(part -> part.beginReleaseByHolder(releases::add));
     }
@@ -218,12 +219,12 @@ public final class MultiLease implements GrantedLease {
 
   @Override
   public ReleaseResult release() {
-    return engine.cleanup.await(beginRelease());
+    return engine.cleanup.await(beginReleaseByHolder());
   }
 
   @Override
   public CompletionStage<ReleaseResult> releaseAsync() {
-    return engine.callbacks.stageOf(beginRelease());
+    return engine.callbacks.stageOf(beginReleaseByHolder());
   }
 
   @Override
