@@ -17,6 +17,9 @@ record Feature(String title, List<Site> sites, boolean startsJvms, Setup setup) 
 
   private static final int MAX_WARM_UP_TURNS = 4;
 
+  /** Into how many turns one turn of a quick feature is split. */
+  private static final int SHORT_TURNS = 8;
+
   /** Prepares the input, and adds the contenders. */
   @FunctionalInterface
   interface Setup {
@@ -33,7 +36,9 @@ record Feature(String title, List<Site> sites, boolean startsJvms, Setup setup) 
             AdminFeatures.all(sites),
             LockFeatures.all(sites),
             CoordinationFeatures.all(sites),
-            FencedFeatures.all(sites))
+            FencedFeatures.all(sites),
+            List.of(
+                new ServiceLoad(sites.getLast(), 1_000), new ServiceLoad(sites.getLast(), 6_000)))
         .<Case>flatMap(List::stream)
         .toList();
   }
@@ -57,7 +62,13 @@ record Feature(String title, List<Site> sites, boolean startsJvms, Setup setup) 
       try (Lineup lineup = new Lineup()) {
         setup.prepare(site, lineup);
         entries = lineup.entries();
-        bySite.add(measure(site, entries, lab.effort()));
+        Series times = measure(site, entries, lab.effort());
+        bySite.add(times);
+        for (Lineup.Comparison pair : lineup.comparisons()) {
+          String what = "%s: %s / %s".formatted(times.title(), pair.name(), pair.other());
+          String ratio = Report.withQuartiles(times.ratios(pair.name(), pair.other()));
+          report.add(Row.measured(what, ratio, ""));
+        }
       }
     }
     bySite.forEach(report::add);
@@ -88,10 +99,26 @@ record Feature(String title, List<Site> sites, boolean startsJvms, Setup setup) 
       }
     }
     Series time = new Series(title + ", " + site.name(), "us");
+    Duration usual = effort.slice.dividedBy(4);
+    int parts = !startsJvms && areQuick(entries, usual.dividedBy(SHORT_TURNS)) ? SHORT_TURNS : 1;
     Rounds.interleave(
-        Math.min(effort.rounds, startsJvms ? 3 : 5),
+        parts * Math.min(effort.rounds, startsJvms ? 3 : 5),
         entries,
-        entry -> time.add(entry.name(), entry.timing().micros(effort.slice.dividedBy(4))));
+        entry -> time.add(entry.name(), entry.timing().micros(usual.dividedBy(parts))));
     return time;
+  }
+
+  /**
+   * Returns whether each contender does its work on one thread within a short turn. The speed of
+   * the machine changes from one tenth of a second to the next, so only short turns see the same.
+   */
+  private static boolean areQuick(List<Lineup.Entry> entries, Duration turn) throws Exception {
+    for (Lineup.Entry entry : entries) {
+      if (!(entry.timing() instanceof Lineup.OneThread)
+          || entry.timing().micros(turn) > turn.toNanos() / 1e3) {
+        return false;
+      }
+    }
+    return true;
   }
 }

@@ -47,6 +47,7 @@ final class FencedFeatures {
                 .withLease(
                     lease -> guard.inTransaction(pool, lease, FencedFeatures::readAndUpdate))));
     lineup.ours("annotation", Lineup.median(() -> locked.fencedAll(ids, account::readAndUpdate)));
+    lineup.compare("annotation", LockFeatures.BLOCKING);
     lineup.baseline(
         "one script and two statements", Lineup.median(() -> byHand(bare, pool, bareKeys)));
   }

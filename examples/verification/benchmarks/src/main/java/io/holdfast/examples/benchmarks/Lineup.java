@@ -25,6 +25,24 @@ final class Lineup implements AutoCloseable {
     double micros(Duration time) throws Exception;
   }
 
+  /** The median time of some work on one thread, which needs no minimum time. */
+  record OneThread(Work work) implements Timing {
+
+    @Override
+    public double micros(Duration time) throws Exception {
+      return Median.micros(
+          time,
+          () -> {
+            long start = System.nanoTime();
+            work.run();
+            return System.nanoTime() - start;
+          });
+    }
+  }
+
+  /** Two of Holdfast's interfaces, whose own ratio is reported too. */
+  record Comparison(String name, String other) {}
+
   /** The work, done once. */
   @FunctionalInterface
   interface Work {
@@ -39,18 +57,12 @@ final class Lineup implements AutoCloseable {
   record Entry(Role role, String name, @Nullable String rival, Timing timing) {}
 
   private final List<Entry> entries = new ArrayList<>();
+  private final List<Comparison> comparisons = new ArrayList<>();
   private final Resources resources = new Resources();
 
   /** Returns the median time of the work on one thread. */
   static Timing median(Work work) {
-    return time ->
-        Median.micros(
-            time,
-            () -> {
-              long start = System.nanoTime();
-              work.run();
-              return System.nanoTime() - start;
-            });
+    return new OneThread(work);
   }
 
   /** Adds an interface of Holdfast. */
@@ -73,6 +85,14 @@ final class Lineup implements AutoCloseable {
   /** Returns the resource, which is closed after the measurement. */
   <T extends AutoCloseable> T closing(T resource) {
     return resources.add(resource);
+  }
+
+  void compare(String name, String other) {
+    comparisons.add(new Comparison(name, other));
+  }
+
+  List<Comparison> comparisons() {
+    return List.copyOf(comparisons);
   }
 
   List<Entry> entries() {

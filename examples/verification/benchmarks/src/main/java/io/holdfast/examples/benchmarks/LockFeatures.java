@@ -48,7 +48,7 @@ final class LockFeatures {
 
   static List<Feature> all(List<Site> sites) {
     List<Feature> all = new ArrayList<>();
-    all.add(new Feature("mutex, free", sites, (site, lineup) -> mutex(site, lineup, ONE_THREAD)));
+    all.add(new Feature("mutex, free", sites, LockFeatures::freeMutex));
     all.add(new Feature("mutex, 32 threads, a lock each", sites, LockFeatures::manyMutexes));
     all.add(new Feature("mutex, 32 threads, one lock", sites, LockFeatures::contendedMutex));
     all.add(new Feature("write lock, free", sites, LockFeatures::writer));
@@ -96,6 +96,11 @@ final class LockFeatures {
   }
 
   // ---- mutexes
+
+  private static void freeMutex(Site site, Lineup lineup) throws Exception {
+    mutex(site, lineup, ONE_THREAD);
+    lineup.compare("Kotlin", STAGE);
+  }
 
   private static void mutex(Site site, Lineup lineup, Load load) throws Exception {
     LockClient locks = site.locks();

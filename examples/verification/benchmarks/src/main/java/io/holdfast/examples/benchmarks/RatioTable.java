@@ -49,7 +49,7 @@ final class RatioTable {
       cells.add(String.join("; ", rivals));
       for (Series times : result.bySite()) {
         cells.add(Report.figure(times.median(ours.name())));
-        cells.add(Report.figure(ratio(times)));
+        cells.add(Report.withQuartiles(times.ratios(ours.name(), rival(times))));
       }
       return row(cells);
     }

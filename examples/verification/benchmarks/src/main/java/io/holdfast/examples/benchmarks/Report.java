@@ -57,6 +57,17 @@ final class Report {
     return String.format(Locale.ROOT, size >= 100 ? "%,.0f" : size >= 10 ? "%.1f" : "%.2f", figure);
   }
 
+  /** Formats the median of some figures, and their lower and upper quartile. */
+  static String withQuartiles(List<Double> figures) {
+    List<Double> sorted = figures.stream().sorted().toList();
+    int quarter = (sorted.size() - 1) / 4;
+    return "%s (%s–%s)"
+        .formatted(
+            figure(Median.of(sorted)),
+            figure(sorted.get(quarter)),
+            figure(sorted.get(sorted.size() - 1 - quarter)));
+  }
+
   /** Formats a ratio like {@link #figure}. */
   static String times(double ratio) {
     return figure(ratio) + "x";

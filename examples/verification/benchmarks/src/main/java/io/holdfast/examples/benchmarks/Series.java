@@ -58,21 +58,26 @@ final class Series {
 
   /** The median over all rounds of the ratio of both contenders. */
   double ratio(String contender, String other) {
+    return Median.of(ratios(contender, other));
+  }
+
+  /** The ratio of both contenders in each round. */
+  List<Double> ratios(String contender, String other) {
     return compare(contender, other, (one, another) -> one / another);
   }
 
   /** The median over all rounds of the difference between both contenders. */
   double difference(String contender, String other) {
-    return compare(contender, other, (one, another) -> one - another);
+    return Median.of(compare(contender, other, (one, another) -> one - another));
   }
 
-  private double compare(String contender, String other, DoubleBinaryOperator comparison) {
+  private List<Double> compare(String contender, String other, DoubleBinaryOperator comparison) {
     List<Double> ones = rounds(contender);
     List<Double> others = rounds(other);
     List<Double> compared = new ArrayList<>();
     for (int i = 0; i < Math.min(ones.size(), others.size()); i++) {
       compared.add(comparison.applyAsDouble(ones.get(i), others.get(i)));
     }
-    return Median.of(compared);
+    return compared;
   }
 }

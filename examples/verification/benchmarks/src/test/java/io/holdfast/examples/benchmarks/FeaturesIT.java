@@ -26,7 +26,13 @@ class FeaturesIT {
     List<String> arguments =
         new ArrayList<>(List.of("--features", "--smoke", "--out", results.toString()));
     for (String feature :
-        List.of("list, 100 ", "mutex, free", "multi-lock, 20 ", "reservation", "job")) {
+        List.of(
+            "list, 100 ",
+            "mutex, free",
+            "multi-lock, 20 ",
+            "reservation",
+            "job",
+            "service, 1,000")) {
       arguments.addAll(List.of("--only", feature));
     }
 
@@ -36,6 +42,7 @@ class FeaturesIT {
     assertThat(results.resolve("results.md"))
         .content(StandardCharsets.UTF_8)
         .contains(
+            "service, 1,000 locks a second: 99th percentile",
             "| list, 100 locks | endpoint |",
             "| mutex, free | ShedLock adapter | ShedLock |",
             "| multi-lock, 20 keys | Kotlin | Redisson |",

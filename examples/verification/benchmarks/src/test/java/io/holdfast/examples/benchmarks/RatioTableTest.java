@@ -32,8 +32,14 @@ class RatioTableTest {
 
     assertThat(lines())
         .startsWith(
-            "| mutex | Kotlin | fast | 400 | 2.00 | 1,400 | 1.17 |",
-            "| mutex | blocking | fast | 100 | 0.50 | 1,100 | 0.92 |");
+            "| mutex | Kotlin | fast | 400 | 2.00 (2.00–2.00) | 1,400 | 1.17 (1.17–1.17) |",
+            "| mutex | blocking | fast | 100 | 0.50 (0.50–0.50) | 1,100 | 0.92 (0.92–0.92) |");
+  }
+
+  @Test
+  void ratio_hasTheQuartilesOfItsRounds() {
+    assertThat(Report.withQuartiles(List.of(9.0, 2.0, 1.0, 3.0, 4.0)))
+        .isEqualTo("3.00 (2.00–4.00)");
   }
 
   @Test
@@ -41,7 +47,8 @@ class RatioTableTest {
     lineup.ours("blocking", time -> 100);
     lineup.baseline("one script", time -> 50);
 
-    assertThat(lines().get(0)).startsWith("| mutex | blocking | one script | 100 | 2.00 |");
+    assertThat(lines().get(0))
+        .startsWith("| mutex | blocking | one script | 100 | 2.00 (2.00–2.00) |");
   }
 
   @Test
@@ -50,6 +57,7 @@ class RatioTableTest {
     lineup.peer(Contender.SHEDLOCK.name(), time -> 400);
     lineup.peer("fast", time -> 200);
 
-    assertThat(lines().get(0)).startsWith("| mutex | adapter | ShedLock | 100 | 0.25 |");
+    assertThat(lines().get(0))
+        .startsWith("| mutex | adapter | ShedLock | 100 | 0.25 (0.25–0.25) |");
   }
 }
