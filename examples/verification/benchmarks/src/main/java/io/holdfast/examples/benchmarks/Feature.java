@@ -15,7 +15,7 @@ import java.util.stream.Stream;
  */
 record Feature(String title, List<Site> sites, boolean startsJvms, Setup setup) implements Case {
 
-  private static final int MAX_WARM_UP_TURNS = 4;
+  private static final int MAX_WARM_UP_TURNS = 12;
 
   /** Into how many turns one turn of a quick feature is split. */
   private static final int SHORT_TURNS = 8;

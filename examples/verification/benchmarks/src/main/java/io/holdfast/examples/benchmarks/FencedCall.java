@@ -51,8 +51,9 @@ final class FencedCall implements Case {
   /** One row in the database. */
   static class Account {
 
-    static final String READ = "SELECT balance FROM account WHERE id = 1";
-    static final String UPDATE = "UPDATE account SET balance = balance + 1 WHERE id = 1";
+    // With a parameter, JdbcTemplate prepares a statement, as the call in code does.
+    static final String READ = "SELECT balance FROM account WHERE id = ?";
+    static final String UPDATE = "UPDATE account SET balance = balance + 1 WHERE id = ?";
 
     private final JdbcTemplate jdbc;
 
@@ -64,12 +65,12 @@ final class FencedCall implements Case {
 
     @Transactional(readOnly = true)
     public void read() {
-      jdbc.queryForList(READ);
+      jdbc.queryForList(READ, 1);
     }
 
     @Transactional
     public void update() {
-      jdbc.update(UPDATE);
+      jdbc.update(UPDATE, 1);
     }
 
     @Transactional

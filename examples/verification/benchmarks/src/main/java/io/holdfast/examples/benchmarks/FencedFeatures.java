@@ -66,8 +66,8 @@ final class FencedFeatures {
   }
 
   private static void readAndUpdate(Connection connection) throws SQLException {
-    execute(connection, FencedCall.Account.READ);
-    execute(connection, FencedCall.Account.UPDATE);
+    execute(connection, FencedCall.Account.READ, 1);
+    execute(connection, FencedCall.Account.UPDATE, 1);
   }
 
   private static void execute(Connection connection, String sql, Object... parameters)
