@@ -115,7 +115,7 @@ public abstract class MultiLockContract extends ContractKit {
     }
   }
 
-  /** One Redis needs two scripts for so many. */
+  /** One Redis needs two scripts for this many names. */
   @Test
   void acquire_ofHundredsOfMutexes_holdsEachOfThem() throws Exception {
     List<String> names = names(260);

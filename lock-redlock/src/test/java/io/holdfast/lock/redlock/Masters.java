@@ -136,7 +136,7 @@ final class Masters {
     return Duration.ofMillis(Long.parseLong(reply.substring(1).strip()));
   }
 
-  /** Advances the time, and returns the result that the stage must have by then. */
+  /** Advances the time, and returns the result that the stage must then have. */
   <T> T within(Duration limit, CompletionStage<T> stage) {
     time.advance(limit);
     assertThat(stage).isCompleted();

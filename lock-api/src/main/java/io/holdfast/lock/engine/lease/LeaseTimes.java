@@ -70,7 +70,7 @@ record LeaseTimes(
         leaseTime, assured, longest, isUnshortened, true, settledFrom, failure, change);
   }
 
-  /** Notes the failure of a request, or with null that one was confirmed. */
+  /** Notes the failure of a request, or with null, its confirmation. */
   LeaseTimes withFailure(@Nullable Throwable cause) {
     return new LeaseTimes(
         leaseTime, assured, longest, isUnshortened, isUnanswered, settledFrom, cause, change);

@@ -93,8 +93,8 @@ record MovingForcedRelease(Sides sides, LockId lock) {
   }
 
   /**
-   * Returns the smallest token, because only that one is below all later grants. If one side had
-   * more holders, they are old or new clients, and only that side's counter is above their tokens.
+   * Returns the smallest token, because only it is below all later grants. If one side had more
+   * holders, they are old or new clients, and only that side's counter is above their tokens.
    */
   private ForcedRelease merge(List<ForcedRelease> first, List<ForcedRelease> second) {
     List<ForcedRelease> all = Stream.concat(first.stream(), second.stream()).toList();

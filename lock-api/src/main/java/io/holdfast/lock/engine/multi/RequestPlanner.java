@@ -66,7 +66,7 @@ final class RequestPlanner {
   /** The most mutexes that a call without a wait time takes one by one from several servers. */
   private static final int MAX_ONE_BY_ONE = 8;
 
-  /** After so many free mutexes a conflict is unlikely, and looks would double the requests. */
+  /** After this many free mutexes a conflict is unlikely, and looks would double the requests. */
   private static final int FREE_BEFORE_NO_LOOK = 1_024;
 
   private static final int NONE = -1;

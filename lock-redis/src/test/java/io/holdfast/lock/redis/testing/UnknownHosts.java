@@ -20,7 +20,7 @@ public final class UnknownHosts extends AddressResolverGroup<InetSocketAddress> 
     this(Integer.MAX_VALUE);
   }
 
-  /** Creates a name service that fails so many times. Then each name is that of this machine. */
+  /** Creates a name service that fails this many times. Then each name is that of this machine. */
   public UnknownHosts(int failures) {
     this.failuresLeft = new AtomicInteger(failures);
   }
