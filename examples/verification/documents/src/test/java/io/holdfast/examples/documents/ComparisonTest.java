@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 class ComparisonTest {
 
   private static final Document README = Document.named("README.md");
-  private static final Document MEASUREMENTS = Document.named("docs/contributing/measurements.md");
+  private static final Document MEASUREMENTS = Document.named("docs/reference/measurements.md");
   private static final String NETWORK = "1 ms, µs";
   private static final Pattern TABLE = Pattern.compile("(?m)((?:^\\|.*\\R)+)");
 

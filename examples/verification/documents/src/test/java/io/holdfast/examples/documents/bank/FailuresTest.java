@@ -5,11 +5,15 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.mockito.Mockito.doAnswer;
 import static org.mockito.Mockito.reset;
 
+import io.holdfast.lock.DistributedLock;
+import io.holdfast.lock.Lease;
 import io.holdfast.lock.LeaseLostException;
 import io.holdfast.lock.LockClient;
 import io.holdfast.lock.LockUnavailableException;
+import io.holdfast.lock.ReleaseResult;
 import io.holdfast.lock.spring.test.AutoConfigureInMemoryLocks;
 import io.holdfast.server.embedded.InMemoryRedis;
+import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.RepeatedTest;
@@ -52,6 +56,25 @@ class FailuresTest {
         .when(balances)
         .read(42);
     assertThatThrownBy(() -> bank.deposit(42, 1)).isInstanceOf(LeaseLostException.class);
+  }
+
+  @RepeatedTest(20)
+  void reservation_afterTheServersClockHasMoved_hasExpired() {
+    DistributedLock seat = locks.lock("seat:7a");
+    assertThat(seat.tryReserve("booking-1", Duration.ofMinutes(10))).isTrue();
+
+    redis.advance(Duration.ofMinutes(11));
+
+    assertThat(seat.reservationStatus("booking-1").owned()).isEmpty();
+  }
+
+  @RepeatedTest(20)
+  void lease_afterTheServersClockHasMoved_hasExpired() throws InterruptedException {
+    Lease lease = locks.lock("account:42").acquire();
+
+    redis.advance(Duration.ofMinutes(1));
+
+    assertThat(lease.release()).isEqualTo(ReleaseResult.EXPIRED);
   }
 
   @SuppressWarnings("try") // The outage lasts for the block.
