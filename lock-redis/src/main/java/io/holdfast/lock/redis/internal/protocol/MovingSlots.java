@@ -18,6 +18,12 @@ final class MovingSlots {
 
   private static final Duration PAUSE = Duration.ofMillis(20);
 
+  /**
+   * The client limits its releases in flight, and one that pauses still counts. More of them would
+   * delay the releases of other slots.
+   */
+  private static final int MAX_PAUSES = 16;
+
   private final TimeSource time;
   private final Duration requestTimeout;
   private final Set<CompletableFuture<Void>> pauses = ConcurrentHashMap.newKeySet();
@@ -35,7 +41,7 @@ final class MovingSlots {
   private <T> CompletionStage<T> retrying(
       CompletionStage<T> reply, Supplier<CompletionStage<T>> again, long lastNanos) {
     return reply.exceptionallyCompose(failure ->
-        isAboutAMove(failure) && time.nanoTime() - lastNanos < 0
+        isAboutAMove(failure) && time.nanoTime() - lastNanos < 0 && pauses.size() < MAX_PAUSES
             ? pause().thenCompose(over -> retrying(again.get(), again, lastNanos))
             : reply);
   }
