@@ -8,9 +8,13 @@ import static org.awaitility.Awaitility.await;
 import io.holdfast.lock.DistributedLock;
 import io.holdfast.lock.Lease;
 import io.holdfast.lock.LeaseState;
+import io.holdfast.lock.LockClient;
 import io.holdfast.lock.LockOptions;
 import io.holdfast.lock.LossReason;
+import io.holdfast.lock.engine.DefaultLockClient;
 import io.holdfast.lock.engine.EngineFixture;
+import io.holdfast.lock.engine.locks.DirectStages;
+import io.holdfast.lock.spi.LockBackend;
 import io.holdfast.lock.testkit.ExpectedErrors;
 import java.lang.reflect.Proxy;
 import java.util.List;
@@ -47,6 +51,31 @@ class LeakDetectorTest {
 
     assertThat(lease.state()).isEqualTo(LeaseState.LOST);
     assertThat(fixture.store.isHeld(NAME)).isFalse();
+  }
+
+  @Test
+  void grant_onAnIoThread_leavesTheReportToTheTimer() {
+    Object backend =
+        Proxy.newProxyInstance(
+            LockBackend.class.getClassLoader(),
+            new Class<?>[] {LockBackend.class},
+            (proxy, method, arguments) ->
+                method.getName().equals("isIoThread")
+                    ? true
+                    : method.invoke(fixture.backend, arguments));
+    LockClient client =
+        DefaultLockClient.create((LockBackend) backend, LockOptions.defaults(), fixture.runtime);
+    Lease dropped = fixture.runtime.granted(client.lock(NAME).acquireAsync().toCompletableFuture());
+    ((LeaseHandle) dropped).managedLease().enqueue();
+
+    try (ExpectedErrors errors = ExpectedErrors.with("LEAK")) {
+      Lease next = DirectStages.acquire(client.lock("next")).toCompletableFuture().join();
+      assertThat(errors.messages()).isEmpty();
+
+      fixture.runtime.advance(LEASE_TIME.dividedBy(3));
+      assertThat(errors.messages()).hasSize(1);
+      assertThat(next.isHeld()).isTrue();
+    }
   }
 
   @Test
