@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.List;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks that the README's comparison quotes the figures of the measurements. */
 class ComparisonTest {
@@ -12,20 +14,29 @@ class ComparisonTest {
   private static final Document README = Document.named("README.md");
   private static final Document MEASUREMENTS = Document.named("docs/reference/measurements.md");
   private static final String NETWORK = "1 ms, µs";
+  private static final String MEDIAN = "median, µs";
   private static final Pattern TABLE = Pattern.compile("(?m)((?:^\\|.*\\R)+)");
 
-  @Test
-  void readme_namesTheWorstRatioToAnotherLibrary() {
-    List<String> worst =
-        MEASUREMENTS.find(TABLE).stream()
-            .flatMap(String::lines)
-            .map(ComparisonTest::cells)
-            .filter(row -> row.size() == 7 && row.get(2).matches("(Redisson|ShedLock|Spring).*"))
-            .findFirst() // The worst row comes first.
-            .orElseThrow();
+  @ParameterizedTest
+  @ValueSource(strings = {MEDIAN, "99th percentile, µs", "CPU of Redis for a lock, µs"})
+  void readme_hasTheFiguresOfAService(String column) {
+    assertThat(README.text())
+        .contains(
+            "| %s | %s | %s | %s |"
+                .formatted(
+                    column,
+                    measured("1,000", "Holdfast", column),
+                    measured("1,000", "Redisson", column),
+                    measured("1,000", "ShedLock", column)));
+  }
 
-    assertThat(worst).startsWith("mutex, free", "Kotlin");
-    assertThat(README.text()).contains("it takes %s times as long as".formatted(worst.get(4)));
+  @Test
+  void readme_hasTheMediansAtTheHigherRate() {
+    assertThat(README.text())
+        .contains(
+            "the median is %s µs, compared with %s µs for ShedLock"
+                .formatted(
+                    measured("6,000", "Holdfast", MEDIAN), measured("6,000", "ShedLock", MEDIAN)));
   }
 
   @Test
@@ -34,7 +45,7 @@ class ComparisonTest {
 
     assertThat(README.text())
         .contains(
-            "20 keys then takes %s µs, compared with %s µs for Redisson"
+            "20 keys takes %s µs with that delay, compared with %s µs for Redisson"
                 .formatted(
                     measured(feature, "Holdfast", NETWORK),
                     measured(feature, "Redisson", NETWORK)));
