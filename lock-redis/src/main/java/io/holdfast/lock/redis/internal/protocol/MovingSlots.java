@@ -26,7 +26,7 @@ final class MovingSlots {
 
   private final TimeSource time;
   private final Duration requestTimeout;
-  private final Set<CompletableFuture<Void>> pauses = ConcurrentHashMap.newKeySet();
+  private final Set<Pause> pauses = ConcurrentHashMap.newKeySet();
 
   MovingSlots(TimeSource time, Duration requestTimeout) {
     this.time = time;
@@ -53,19 +53,24 @@ final class MovingSlots {
   }
 
   private CompletionStage<Void> pause() {
-    CompletableFuture<Void> pause = new CompletableFuture<>();
+    Pause pause = new Pause();
     pauses.add(pause);
-    time.schedule(PAUSE, () -> end(pause));
-    return pause;
+    time.schedule(PAUSE, pause::end);
+    return pause.ended;
   }
 
-  private void end(CompletableFuture<Void> pause) {
-    pauses.remove(pause);
-    pause.complete(null);
+  private final class Pause {
+
+    final CompletableFuture<Void> ended = new CompletableFuture<>();
+
+    void end() {
+      pauses.remove(this);
+      ended.complete(null);
+    }
   }
 
   /** Ends the pauses, whose timer may stop. Called when no request can be sent any more. */
   void close() {
-    pauses.forEach(this::end);
+    pauses.forEach(Pause::end);
   }
 }
