@@ -8,13 +8,10 @@ import static org.awaitility.Awaitility.await;
 import io.holdfast.lock.DistributedLock;
 import io.holdfast.lock.Lease;
 import io.holdfast.lock.LeaseState;
-import io.holdfast.lock.LockClient;
 import io.holdfast.lock.LockOptions;
 import io.holdfast.lock.LossReason;
-import io.holdfast.lock.engine.DefaultLockClient;
 import io.holdfast.lock.engine.EngineFixture;
 import io.holdfast.lock.engine.locks.DirectStages;
-import io.holdfast.lock.spi.LockBackend;
 import io.holdfast.lock.testkit.ExpectedErrors;
 import java.lang.reflect.Proxy;
 import java.util.List;
@@ -55,21 +52,11 @@ class LeakDetectorTest {
 
   @Test
   void grant_onAnIoThread_leavesTheReportToTheTimer() {
-    Object backend =
-        Proxy.newProxyInstance(
-            LockBackend.class.getClassLoader(),
-            new Class<?>[] {LockBackend.class},
-            (proxy, method, arguments) ->
-                method.getName().equals("isIoThread")
-                    ? true
-                    : method.invoke(fixture.backend, arguments));
-    LockClient client =
-        DefaultLockClient.create((LockBackend) backend, LockOptions.defaults(), fixture.runtime);
-    Lease dropped = fixture.runtime.granted(client.lock(NAME).acquireAsync().toCompletableFuture());
-    ((LeaseHandle) dropped).managedLease().enqueue();
+    fixture.backend.treatAsIoThread(Thread.currentThread());
+    dropped(LockOptions.defaults());
 
     try (ExpectedErrors errors = ExpectedErrors.with("LEAK")) {
-      Lease next = DirectStages.acquire(client.lock("next")).toCompletableFuture().join();
+      Lease next = DirectStages.acquire(fixture.client.lock("next")).toCompletableFuture().join();
       assertThat(errors.messages()).isEmpty();
 
       fixture.runtime.advance(LEASE_TIME.dividedBy(3));

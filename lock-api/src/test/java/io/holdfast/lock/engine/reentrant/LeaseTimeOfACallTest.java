@@ -19,11 +19,9 @@ import io.holdfast.lock.engine.DefaultLockClient;
 import io.holdfast.lock.engine.EngineFixture;
 import io.holdfast.lock.engine.lease.LeaseHandle;
 import io.holdfast.lock.engine.lease.LeaseTimeChange;
-import io.holdfast.lock.spi.LockBackend;
 import io.holdfast.lock.spi.LockEvents;
 import io.holdfast.lock.spi.LockKind;
 import io.holdfast.lock.testkit.MemoryBackend;
-import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -248,22 +246,10 @@ class LeaseTimeOfACallTest {
 
   @Test
   void extension_onAnIoThread_isRefused() {
-    AtomicBoolean isIoThread = new AtomicBoolean();
-    Object backend =
-        Proxy.newProxyInstance(
-            LockBackend.class.getClassLoader(),
-            new Class<?>[] {LockBackend.class},
-            (proxy, method, arguments) ->
-                method.getName().equals("isIoThread")
-                    ? isIoThread.get()
-                    : method.invoke(fixture.backend, arguments));
-    ReentrantDistributedLock view =
-        DefaultLockClient.create((LockBackend) backend, LockOptions.defaults(), fixture.runtime)
-            .reentrantLock(NAME);
-    view.lock(1, SECONDS);
-    isIoThread.set(true);
+    lock.lock(1, SECONDS);
+    fixture.backend.treatAsIoThread(Thread.currentThread());
 
-    assertThatThrownBy(() -> view.lock(1, HOURS)).hasMessageContaining("an I/O thread");
+    assertThatThrownBy(() -> lock.lock(1, HOURS)).hasMessageContaining("an I/O thread");
   }
 
   @Test
