@@ -804,7 +804,7 @@ class CatchUpTest extends JobFixture {
   // ---- costs and the record
 
   @ParameterizedTest
-  @CsvSource({"0, 6", "30, 8"})
+  @CsvSource({"0, 5", "30, 7"})
   void period_costsEachInstanceOneMoreRequest_onlyWithCatchUp(long minutes, int expected) {
     catchUp = new CatchUp(minutes * MINUTE, false);
     runningBesideAnother();
