@@ -38,7 +38,7 @@ public final class Directive<T> {
       return value.toString();
     }
 
-    /** Returns the value as in redis.conf; empty if the line is to be omitted. */
+    /** Returns the value as in redis.conf; empty to omit the line. */
     default String write(T value) {
       return print(value);
     }
@@ -86,7 +86,7 @@ public final class Directive<T> {
     return form.print(value);
   }
 
-  /** Returns the value as in redis.conf; empty if the line is to be omitted. */
+  /** Returns the value as in redis.conf; empty to omit the line. */
   public String toConfigText() {
     return toConfigText(value);
   }
