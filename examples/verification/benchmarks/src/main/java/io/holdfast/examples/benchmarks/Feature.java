@@ -17,6 +17,12 @@ record Feature(String title, List<Site> sites, boolean startsJvms, Setup setup) 
 
   private static final int MAX_WARM_UP_TURNS = 12;
 
+  /** Twice the number of calls after which the JVM optimizes a method. */
+  private static final int CALLS_UNTIL_COMPILED = 30_000;
+
+  /** Enough calls for a new service to open its connections and prepare its statements. */
+  private static final int CALLS_UNTIL_PREPARED = 300;
+
   /** Into how many turns one turn of a quick feature is split. */
   private static final int SHORT_TURNS = 8;
 
@@ -62,6 +68,11 @@ record Feature(String title, List<Site> sites, boolean startsJvms, Setup setup) 
       try (Lineup lineup = new Lineup()) {
         setup.prepare(site, lineup);
         entries = lineup.entries();
+        if (lab.effort() == Effort.FULL) {
+          for (Lineup.Entry entry : lineup.compared()) {
+            repeat(entry.timing(), site.isLoopback() ? CALLS_UNTIL_COMPILED : CALLS_UNTIL_PREPARED);
+          }
+        }
         Series times = measure(site, entries, lab.effort());
         bySite.add(times);
         for (Lineup.Comparison pair : lineup.comparisons()) {
@@ -73,6 +84,17 @@ record Feature(String title, List<Site> sites, boolean startsJvms, Setup setup) 
     }
     bySite.forEach(report::add);
     report.add(new RatioTable.Result(title, entries, bySite));
+  }
+
+  /**
+   * Two interfaces differ only in the client's code, so their ratio depends on the JIT compiler. A
+   * call through Spring's transactions needs half a minute, in which the compiler often looks idle.
+   */
+  private static void repeat(Lineup.Timing timing, int times) throws Exception {
+    double calls = 0;
+    while (calls < times) {
+      calls += 1e6 / timing.micros(Duration.ofSeconds(1));
+    }
   }
 
   /** Repeats the work until the JIT compiler is mostly idle, but only a few times. */

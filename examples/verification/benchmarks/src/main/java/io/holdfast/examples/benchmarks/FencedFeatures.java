@@ -47,7 +47,9 @@ final class FencedFeatures {
                 .withLease(
                     lease -> guard.inTransaction(pool, lease, FencedFeatures::readAndUpdate))));
     lineup.ours("annotation", Lineup.median(() -> locked.fencedAll(ids, account::readAndUpdate)));
-    lineup.compare("annotation", LockFeatures.BLOCKING);
+    if (keys == 1) {
+      lineup.compare("annotation", LockFeatures.BLOCKING);
+    }
     lineup.baseline(
         "one script and two statements", Lineup.median(() -> byHand(bare, pool, bareKeys)));
   }

@@ -1,5 +1,6 @@
 package io.holdfast.examples.benchmarks;
 
+import java.util.stream.Stream;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -93,6 +94,13 @@ final class Lineup implements AutoCloseable {
 
   List<Comparison> comparisons() {
     return List.copyOf(comparisons);
+  }
+
+  /** Returns the entries that are part of a comparison. */
+  List<Entry> compared() {
+    List<String> names =
+        comparisons.stream().flatMap(pair -> Stream.of(pair.name(), pair.other())).toList();
+    return entries.stream().filter(entry -> names.contains(entry.name())).toList();
   }
 
   List<Entry> entries() {
