@@ -38,6 +38,14 @@ class ChangingClusterContractIT extends RedisContract {
   @BeforeAll
   static void start() {
     cluster = Topology.cluster(3, 1, Duration.ofSeconds(4));
+    // A node can learn that a master has become a replica before it learns of the successor. With
+    // full coverage it would then refuse its own slots too, and calls without a retry time fail.
+    for (InMemoryRedis node : cluster.nodes()) {
+      assertThat(
+              RawRedis.at(node.port())
+                  .command("CONFIG", "SET", "cluster-require-full-coverage", "no"))
+          .startsWith("+OK");
+    }
     Disruptions.Event move = ChangingClusterContractIT::moveALock;
     disruptions =
         Disruptions.of(
