@@ -105,7 +105,8 @@ class SpringIT {
       // Spring updates its indexes when it is notified that the hash has expired.
       StringRedisTemplate keys = spring.bean(StringRedisTemplate.class);
       results.add("expires", keys.getExpire("people:1") > 0);
-      keys.expire("people:1", Duration.ofMillis(1));
+      // If the time passes within the command, Redis 7.0 deletes the key, and reports no expiry.
+      keys.expire("people:1", Duration.ofSeconds(1));
       await().until(() -> !keys.hasKey("people:city:Palermo") && !keys.hasKey("people:1:idx"));
       results.add("after", people.count());
     });
